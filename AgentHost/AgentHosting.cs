@@ -24,6 +24,7 @@ using MesosOrleans.AgentHost.Routes;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.AgentHost.Volumes.Helpers;
 using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
@@ -135,6 +136,7 @@ internal static class AgentHosting
             .AddSingleton<SessionRunner>().AddSingleton<ExecEndpoint>().AddSingleton<PortForwardEndpoint>()
             .AddSingleton<LogTimes>().AddHostedService<LogTimesService>()
             .AddNestedContainers()
+            .AddVolumeHelpers()
             .AddAgentCore(flags, workDirectory, identity)
             .AddSingleton(master)
             .AddRouter(flags, workDirectory)
@@ -179,6 +181,7 @@ internal static class AgentHosting
         app.MapMonitor(app.Services.GetRequiredService<ContainerMonitorService>(), executors);
         app.MapTaskCommand(executors);
         app.Services.GetRequiredService<PortForwardEndpoint>().Map(app);
+        app.Services.GetRequiredService<HelperStreams>().Map(app);
         app.MapContainerizerDebug(app.Services.GetRequiredService<ContainerRunsService>(), executors);
         app.MapPrometheus();
         var about = new AboutProcess(identity.Flags, identity.BuiltAt);

@@ -74,6 +74,7 @@ mesos_need_for_tests() {
     mesos_need_socket_io "$MESOS_ROOT/artifacts/socket.io"
     mesos_need_oidc_provider "$MESOS_ROOT/artifacts/oidc-provider"
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
+    mesos_need "command -v restic && command -v rsync" "which back up and move volumes" restic rsync
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
 

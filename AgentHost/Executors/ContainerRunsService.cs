@@ -39,7 +39,8 @@ internal interface IContainerEvents
 internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
     VolumeAttachments volumes, TimeProvider time, ExternalSettings? external = null, TaskPreparer? preparer = null,
-    Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null, Nested.NestedTable? nested = null)
+    Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null, Nested.NestedTable? nested = null,
+    Volumes.Helpers.HelperAttachment? helpers = null)
     : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
@@ -184,6 +185,7 @@ internal sealed partial class ContainerRunsService(
         var run = new Run(container.Id, events ?? _events) { Sandbox = sandbox };
         run.Begun(container);
         _runs.TryAdd(container.Id, run);
+        helpers?.Adopt(container.Id);
         if (hasExecutor) OpenSocket(run);
         _ = Watch(run, container);
     }
@@ -321,6 +323,7 @@ internal sealed partial class ContainerRunsService(
         Interlocked.Increment(ref _attaching);
         if (nested is not null) await nested.EndChildren(run.Id);
         foreach (var attachment in _attachments) await attachment.Detach(run.Id);
+        if (helpers is not null) (end, errors) = await helpers.Finish(run.Sandbox!, end, errors);
         Interlocked.Decrement(ref _attaching);
         socket.Close(run.Sandbox!.Directory);
         _runs.TryRemove(run.Id, out _);

@@ -126,12 +126,28 @@ internal sealed class TaskUpdates(AgentRules rules, AgentCounters counters, Exec
             Change(executor, task, task.KillWanted ? TaskState.Killed : TaskState.Failed, message,
                 TaskStatusReason.ExecutorTerminated, now, effects);
         }
+        else if (task.Info.Setup?.Helper is not null)
+        {
+            EndHelper(executor, task, end.Exit, errors, now, effects);
+        }
         else
         {
             var outcome = TaskOutcome.Of(end.Exit, task.KillWanted, errors);
             var reason = outcome.State == TaskState.Failed ? ReasonOfFailure(end.Exit) : null;
             Change(executor, task, outcome.State, outcome.Message, reason, now, effects);
         }
+    }
+
+    /// <summary>The output is the helper's result if it has succeeded, and the end of its errors if not.</summary>
+    private void EndHelper(AgentExecutor executor, AgentTask task, TaskExit exit, string? output, DateTimeOffset now, AgentEffects effects)
+    {
+        var state = TaskOutcome.Of(exit, task.KillWanted).State;
+        var lines = (output ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var message = state == TaskState.Failed && lines is [_, ..] ? string.Join("; ", lines) : exit.Message;
+        var update = Made(executor.Framework.Id, task.Info, executor, state, message, reason: null, now);
+        var data = System.Text.Encoding.UTF8.GetBytes(state == TaskState.Finished ? output ?? "" : "");
+        counters.OwnUpdates++;
+        Enter(executor, task, update with { Status = update.Status with { Data = [.. data] } }, now, effects);
     }
 
     /// <summary>The reason tells the scheduler that the command has no result of its own, or that its result is unknown.</summary>

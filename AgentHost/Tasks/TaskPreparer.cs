@@ -51,6 +51,10 @@ internal sealed class TaskPreparer(ContainerSettings settings, SecretFiles secre
         var files = new TaskFiles(spec.Directory, user);
         files.Write(setup.Files, templates);
         secretFiles.AddRange(files.Secrets);
+
+        // A helper takes its volumes whole, where they appear.
+        if (setup.Helper is not null) return spec;
+
         var shared = setup.Mounts.Select(MountOf).ToList();
         if (!hasImage)
         {

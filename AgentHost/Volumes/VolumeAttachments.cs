@@ -101,6 +101,22 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, ILogger<Volum
         }
     }
 
+    /// <summary>Waits until no other container has the volume, or is about to get it.</summary>
+    public async Task WhenAlone(string directory, ContainerId container, CancellationToken cancel)
+    {
+        while (true)
+        {
+            Task changed;
+            lock (_gate)
+            {
+                if (!_claims.Exists(claim => claim.Use.Directory == directory && claim.Sandbox.Container != container)) return;
+                changed = _changed.Task;
+            }
+
+            await changed.WaitAsync(cancel);
+        }
+    }
+
     private IEnumerable<VolumeClaim> Holders(string directory) => _claims.Where(one => one.IsAttached && one.Use.Directory == directory);
 
     private bool MustWait(VolumeClaim claim) =>

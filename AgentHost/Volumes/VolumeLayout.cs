@@ -15,10 +15,7 @@ internal readonly record struct VolumeLayout(string WorkDirectory)
 
     /// <summary>A slash in the role becomes a space, so that no volume lies inside another.</summary>
     /// <exception cref="IOException">The role or the ID is not a file name. The masters refuse such a volume too.</exception>
-    public string DirectoryOf(Resource volume) => volume.Disk!.Source is { Type: DiskSourceType.Mount } mount
-        ? RootOf(mount)
-        : Path.Combine(
-            RootOf(volume.Disk.Source), "volumes", "roles", Checked(volume.Role.Replace('/', ' ')), Checked(volume.Disk.Persistence!.Id));
+    public string DirectoryOf(Resource volume) => DirectoryOf(volume.Disk!.Source, volume.Role, volume.Disk.Persistence!.Id);
 
     /// <summary>The volumes of the executor itself.</summary>
     public ImmutableArray<VolumeUse> UsesOf(ExecutorInfo executor) => UsesOf(executor.Resources, null, "");
@@ -48,14 +45,17 @@ internal readonly record struct VolumeLayout(string WorkDirectory)
         return uses;
     }
 
-    public string DirectoryOf(SharedMount mount) =>
-        Path.Combine(DefaultDisk, Checked(mount.Role.Replace('/', ' ')), Checked(mount.VolumeId));
+    public string DirectoryOf(SharedMount mount) => DirectoryOf(mount.Disk, mount.Role, mount.VolumeId);
 
     /// <summary>Where the volume of a task's mount appears in the sandbox.</summary>
     public static string PlaceOfShared(int index) => $".volumes/{index}";
 
     /// <summary>The volumes of a task with a nested container, which appear in that container's sandbox.</summary>
     public ImmutableArray<VolumeUse> NestedUsesOf(TaskInfo task) => UsesOf(task.Resources, task.TaskId, "");
+
+    private string DirectoryOf(DiskSource? disk, string role, string id) => disk is { Type: DiskSourceType.Mount }
+        ? RootOf(disk)
+        : Path.Combine(RootOf(disk), "volumes", "roles", Checked(role.Replace('/', ' ')), Checked(id));
 
     private ImmutableArray<VolumeUse> UsesOf(Resources resources, TaskId? task, string below)
     {

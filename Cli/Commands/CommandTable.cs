@@ -85,7 +85,7 @@ internal static class CommandTable
         new("reserve", "Lists reservations, or reserves an agent's resources for a role.",
             args => ReserveCommands.Reserve(args), () => ReserveCommands.ReserveSet),
         new("unreserve", "Releases reserved resources.", args => ReserveCommands.Unreserve(args), () => ReserveCommands.UnreserveSet),
-        new("volumes", "Lists, creates, resizes and destroys persistent volumes.",
+        new("volumes", "Manages persistent volumes, and backs up and moves their data.",
             args => VolumesCommand.Run(args), () => VolumesCommand.Set) { Subcommands = VolumesCommand.Verbs },
         new("machines", "Lists machines with their state and its reason.", args => MachinesCommands.List(args),
             () => MachinesCommands.ListFlags),

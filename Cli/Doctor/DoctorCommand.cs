@@ -54,6 +54,7 @@ internal static class DoctorCommand
             MachineProbe.Disk(values.Get(WorkDir)),
             await MachineProbe.Clock(cancel),
             await MachineProbe.Containers(cancel),
+            MachineProbe.VolumePrograms(),
         ];
         if (OperatingSystem.IsLinux())
         {

@@ -60,6 +60,12 @@ internal static class DoctorRules
             "tasks with an image cannot run; install docker.io or runc, then run 'mesos-external-containerizer check'"),
     };
 
+    /// <param name="missing">Those of restic and rsync that the PATH lacks.</param>
+    public static Finding VolumePrograms(IReadOnlyCollection<string> missing) => missing.Count == 0
+        ? new Finding("volumes", Verdict.Good, "restic and rsync are installed")
+        : new Finding("volumes", Verdict.Warning, $"the PATH has no {string.Join(" and no ", missing)}",
+            $"on an agent, backups need restic and moves need rsync; run 'apt-get install {string.Join(' ', missing)}'");
+
     /// <summary>A database.</summary>
     /// <param name="address">Where; without the password.</param>
     /// <param name="problem">Why it cannot be reached; null: the login was taken.</param>

@@ -54,6 +54,13 @@ internal static class MachineProbe
         }
     }
 
+    public static Finding VolumePrograms()
+    {
+        var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
+        string[] programs = ["restic", "rsync"];
+        return DoctorRules.VolumePrograms([.. programs.Where(name => !folders.Any(folder => File.Exists(Path.Combine(folder, name))))]);
+    }
+
     public static async Task<Finding> Containers(CancellationToken cancel)
     {
         var runtimes = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Append("/usr/sbin").Distinct()

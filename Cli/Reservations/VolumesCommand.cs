@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Volumes;
 using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 using MesosOrleans.Values;
@@ -14,6 +15,8 @@ internal static class VolumesCommand
 {
     private const string Forms = "list | create AGENT ROLE ID SIZE | resize ID SIZE | destroy ID";
 
+    private static readonly string DataVerbs = string.Join(", ", DataCommands.All.Select(verb => verb.Name));
+
     private static readonly Flag<string> ContainerPath =
         Flag.Text("container_path", "data", "Where a new volume appears in a sandbox.").FromCommandLineOnly();
 
@@ -24,15 +27,18 @@ internal static class VolumesCommand
 
     public static readonly FlagSet Set = new(
         "mesos volumes",
-        "Lists and manages persistent volumes. A volume takes disk that is reserved for ROLE on AGENT. SIZE is in MB, or such as 2GB.",
+        "Lists and manages persistent volumes. A volume takes disk that is reserved for ROLE on AGENT. SIZE is in MB, or such as 2GB. "
+            + $"The data of a service's volume has the verbs {DataVerbs}, each with its own --help.",
         [.. Common, Agent, Role, ContainerPath, Shared, Labels, ReservedBy, Disk, Yes], $"[{Forms}]");
 
     /// <summary>For completion.</summary>
-    public static Command[] Verbs() => Array.ConvertAll(
-        Forms.Split(" | "), form => new Command(form.Split(' ')[0], form, args => Run([form.Split(' ')[0], .. args]), () => Set));
+    public static Command[] Verbs() => [.. Forms.Split(" | ").Select(VerbOf), .. DataCommands.All];
 
     public static async Task<int> Run(string[] args)
     {
+        var verb = args.Select(word => Array.Find(Verbs(), one => one.Name == word)).FirstOrDefault(one => one is not null);
+        if (DataCommands.All.Contains(verb)) return await CommandGroup.Run("volumes", DataCommands.All, args);
+
         if (!ProgramFlags.Read(Set, args, out var values, out var code))
         {
             return code;
@@ -47,10 +53,13 @@ internal static class VolumesCommand
                 Create(client, values, agent, Resource.Scalar("disk", Milli(size), role), id),
             ["resize", var id, var size] => Resize(client, values, id, Milli(size)),
             ["destroy", var id] => Destroy(client, values, id, interrupt.Token),
-            _ => throw new CliException($"expected {Forms}, got '{string.Join(' ', values.Positional)}'", ExitCodes.BadUsage),
+            _ => throw new CliException(
+                $"expected {Forms}, got '{string.Join(' ', values.Positional)}'; other verbs are {DataVerbs}", ExitCodes.BadUsage),
         });
         return ExitCodes.Ok;
     }
+
+    private static Command VerbOf(string form) => new(form.Split(' ')[0], form, args => Run([form.Split(' ')[0], .. args]), () => Set);
 
     private static async Task List(ReservationClient client, FlagValues values)
     {

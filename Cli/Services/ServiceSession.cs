@@ -40,6 +40,11 @@ internal sealed class ServiceSession : IDisposable
 
     public FlagValues Values { get; }
 
+    public MasterHttp Master => _client;
+
+    /// <summary>Ends at an interrupt, or after <see cref="Timeout"/>.</summary>
+    public CancellationToken Cancel => _cancel.Token;
+
     /// <summary>The first argument, escaped for a route.</summary>
     public string Name => RouteOf(Values.Positional[0]);
 

@@ -11,4 +11,7 @@ internal enum AgentRestrictions
 
     /// <summary>The agent is in another region than the masters, and needs REGION_AWARE.</summary>
     Remote = 2,
+
+    /// <summary>The agent is drained, and offers only to the service scheduler, which takes volumes away from it.</summary>
+    Drained = 4,
 }

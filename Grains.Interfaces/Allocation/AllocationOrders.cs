@@ -35,6 +35,13 @@ public sealed record AllocationOrders
     internal bool IsWithheld(string hostname) =>
         !Withheld.IsEmpty && Withheld.BinarySearch(hostname.ToLowerInvariant(), StringComparer.Ordinal) >= 0;
 
+    /// <summary>The IDs of cordoned agents that still offer to the service scheduler. They are not stored.</summary>
+    [Id(12)]
+    internal ImmutableArray<string> Opened { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Whether a cordon keeps the agent from every framework.</summary>
+    internal bool IsClosed(SlaveId slave, string hostname) => IsCordoned(slave, hostname) && !Opened.Contains(slave.Value);
+
     internal AllocationOrders WithCordons(IEnumerable<string> cordons) =>
         this with { Cordons = [.. cordons.Order(StringComparer.Ordinal)] };
 

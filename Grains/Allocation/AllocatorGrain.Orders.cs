@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace MesosOrleans.Allocation;
 
 /// <summary>What operators order: kept, and told to the slaves that it is about.</summary>
-public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, IWithholdingGrain
+public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, IWithholdingGrain, IOpeningGrain
 {
     private readonly HashSet<SlaveId> _finishingDrains = [];
     private AllocationOrders? _applied;
@@ -57,6 +57,16 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, 
         return Task.CompletedTask;
     }
 
+    Task IOpeningGrain.Open(ImmutableArray<string> agents)
+    {
+        if (_applied is null) return Task.CompletedTask;
+
+        _applied = _applied with { Opened = agents };
+        _allocator.SetOrders(_applied);
+        Ask();
+        return Task.CompletedTask;
+    }
+
     Task IDrainRecordsGrain.Finish(ImmutableDictionary<SlaveId, SlaveDrain> drains) => Order(orders =>
         drains.Where(orders.Drains.Contains).Aggregate(orders, (rest, one) => rest.Drain(one.Key, one.Value with { IsDone = true })));
 
@@ -64,7 +74,7 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, 
     private async Task Order(Func<AllocationOrders, AllocationOrders> change)
     {
         await _orders.Update(change, _downtime.IsDatabaseDown);
-        var (before, orders) = (_applied ?? new(), _orders.Current! with { Withheld = _withheld });
+        var (before, orders) = (_applied ?? new(), _orders.Current! with { Withheld = _withheld, Opened = _applied?.Opened ?? [] });
         _allocator.SetOrders(_applied = orders);
         Ask();
         foreach (var slave in orders.Deactivated.Union(before.Deactivated))
@@ -140,7 +150,7 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, 
             _ = Tell(report.SlaveId, grain => grain.Drain(orders.Drains.GetValueOrDefault(report.SlaveId)));
         }
 
-        if (orders.Deactivated.Contains(report.SlaveId) || orders.IsCordoned(report.SlaveId, report.Hostname)
+        if (orders.Deactivated.Contains(report.SlaveId) || orders.IsClosed(report.SlaveId, report.Hostname)
             || (orders.IsWithheld(report.Hostname) && report.Offers.Any(offer => !offer.Resources.Unreserved.IsEmpty)))
         {
             _ = Tell(report.SlaveId, grain => grain.RescindOffers());

@@ -30,7 +30,10 @@ internal sealed class AllocationSlave(SlaveId id)
 
     public bool Checkpoint { get; set; }
 
-    public AgentRestrictions Restrictions { get; set; }
+    public AgentRestrictions Restrictions { get => IsOpened ? field | AgentRestrictions.Drained : field; set; }
+
+    /// <summary>See <see cref="AllocationOrders.Opened"/>.</summary>
+    public bool IsOpened { get; set; }
 
     public string Hostname { get; set; } = "";
 

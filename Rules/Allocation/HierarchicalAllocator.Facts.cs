@@ -110,6 +110,7 @@ public sealed partial class HierarchicalAllocator
         slave.Restrictions = view.Restrictions;
         slave.Hostname = view.Hostname;
         slave.Allowed = Allows(slave);
+        slave.IsOpened = IsOpened(slave);
         slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
         var before = slave.Held.Count;
         var available = view.Total;
@@ -195,10 +196,12 @@ public sealed partial class HierarchicalAllocator
     {
         foreach (var slave in _slaveList)
         {
-            if (slave.Allowed != Allows(slave) || slave.IsWithheld != _orders.IsWithheld(slave.Hostname))
+            if (slave.Allowed != Allows(slave) || slave.IsWithheld != _orders.IsWithheld(slave.Hostname)
+                || slave.IsOpened != IsOpened(slave))
             {
                 Count(slave, -1);
                 slave.Allowed = Allows(slave);
+                slave.IsOpened = IsOpened(slave);
                 slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
                 Count(slave, 1);
                 Mark(slave);
@@ -207,7 +210,9 @@ public sealed partial class HierarchicalAllocator
     }
 
     private bool Allows(AllocationSlave slave) => _whitelist.Allows(slave.Hostname) && !_orders.Deactivated.Contains(slave.Id)
-        && !_orders.IsCordoned(slave.Id, slave.Hostname);
+        && !_orders.IsClosed(slave.Id, slave.Hostname);
+
+    private bool IsOpened(AllocationSlave slave) => !_orders.Opened.IsEmpty && _orders.IsCordoned(slave.Id, slave.Hostname);
 
     private double WeightOf(string role) => _orders.Weights.GetValueOrDefault(role, _settings.Roles.GetValueOrDefault(role, 1));
 

@@ -106,6 +106,8 @@ internal sealed class TaskBudgets(MachineTable table)
     private string? Obstacle(Member member)
     {
         var (name, tally) = (member.Labels.Group, TallyOf(member));
+        if (!IsGoing(member) && name.StartsWith(VolumeHelper.GroupPrefix, StringComparison.Ordinal)) return "it is copying a volume";
+
         return IsGoing(member) ? null : member.Labels.Error
             ?? (tally.IsSizeCounted && _awaited is not null ? $"the size of group '{name}' is unknown until agent {_awaited.Id()} is back"
                 : !member.IsAvailable || tally.Available > tally.Size - tally.Allowed ? null

@@ -32,7 +32,8 @@ internal static class AgentEligibility
     public static AgentRestrictions RestrictionsOf(SlaveInfo info) => Of(info.NeedsGpuCapability, info.IsRemote);
 
     public static AgentRestrictions AcceptedBy(FrameworkInfo info) =>
-        Of(info.Has(FrameworkCapabilityType.GpuResources), info.Has(FrameworkCapabilityType.RegionAware));
+        Of(info.Has(FrameworkCapabilityType.GpuResources), info.Has(FrameworkCapabilityType.RegionAware))
+        | (info.Principal == Frameworks.HostedFramework.Principal ? AgentRestrictions.Drained : AgentRestrictions.None);
 
     private static AgentRestrictions Of(bool gpus, bool remote) =>
         (gpus ? AgentRestrictions.Gpus : AgentRestrictions.None) | (remote ? AgentRestrictions.Remote : AgentRestrictions.None);

@@ -56,6 +56,8 @@ internal static class ServicesGrainKey
 
     public static IServiceRoutesGrain ServiceRoutes(this IGrainFactory grains) => grains.GetGrain<IServiceRoutesGrain>(0);
 
+    public static IVolumesGrain Volumes(this IGrainFactory grains) => grains.GetGrain<IVolumesGrain>(0);
+
     public static IServicesGrain Services(this IGrainFactory grains) => grains.GetGrain<IServicesGrain>(0);
 }
 

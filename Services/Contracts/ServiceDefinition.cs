@@ -83,6 +83,14 @@ internal sealed record ServiceDefinition
     [Id(21)]
     public ImmutableArray<Publication> Publish { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>A change of this, or of <see cref="MovesOnDrain"/>, replaces no copy.</summary>
+    [Id(22)]
+    public BackupPolicy? Backup { get; init; }
+
+    /// <summary>A drain moves each copy together with its volumes, and does not stop it to wait.</summary>
+    [Id(23)]
+    public bool MovesOnDrain { get; init; }
+
     public bool IsPod => Task.Pod is not null;
 
     /// <summary>Its own volumes, or those of its group, keep each copy on its machine.</summary>

@@ -96,6 +96,10 @@ internal sealed record ServiceStatus
     /// <summary>Set if the volumes of its group decide where the service runs.</summary>
     [Id(15)]
     public VolumeHome? Home { get; init; }
+
+    /// <summary>One for each copy whose volumes should be backed up.</summary>
+    [Id(16)]
+    public ImmutableArray<BackupHealth> Backups { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>One copy of a service.</summary>

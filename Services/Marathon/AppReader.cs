@@ -52,7 +52,7 @@ internal static class AppReader
             Verbatim = app.Bool("requirePorts") is true ? RequiresPorts : null,
         };
         Validate(app, service, "instances", "upgradeStrategy");
-        return WithDeadline(app, SetupFields.Complete(app, service));
+        return BackupFields.AddTo(WithDeadline(app, SetupFields.Complete(app, service)), app);
     }
 
     public static ServiceDefinition WithDeadline(JsonFields app, ServiceDefinition service)

@@ -47,6 +47,7 @@ internal static class AppWriter
         var update = app.Update;
         return SetupFields.Write(json, app.Task).With(
             ("everyAgent", app.EveryAgent), ("uses", RoutingFields.WriteUses(app.Task)), ("publish", RoutingFields.WritePublish(app)),
+            ("backup", BackupFields.Write(app.Backup)), ("moveOnDrain", app.MovesOnDrain ? true : null),
             ("rollout", Fields(
                 ("canaries", update.Canaries), ("autoPromote", update.AutoPromote), ("deadlineSeconds", update.DeadlineSeconds ?? 0),
                 ("autoRevert", update.AutoRevert), ("minHealthySeconds", update.MinHealthySeconds))));

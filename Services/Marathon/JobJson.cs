@@ -94,7 +94,7 @@ internal static class JobJson
         return new(CronWords.Of(cron), [.. times], cron.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length == 6);
     }
 
-    private static (string? Cron, string? Zone) ReadSchedule(JsonFields fields)
+    public static (string? Cron, string? Zone) ReadSchedule(JsonFields fields)
     {
         var (cron, zone) = (fields.Text("cron"), fields.Text("timeZone"));
         if (cron?.Split((char[]?)null, 2, StringSplitOptions.RemoveEmptyEntries) is not [var first, var rest]
@@ -112,8 +112,7 @@ internal static class JobJson
 
     private static void ValidateSchedule(JsonFields fields, JobDefinition job, DateTimeOffset now)
     {
-        var zone = CronSchedule.FindZone(job.TimeZone);
-        fields.Check(zone is not null, "timeZone", $"is '{job.TimeZone}', but must be a name in tzdata, such as Europe/Berlin");
+        ValidateCron(fields, job.Cron, job.TimeZone, now);
         if (job.Cron is null)
         {
             var plain = new JobDefinition { Id = job.Id, Task = job.Task };
@@ -121,13 +120,19 @@ internal static class JobJson
             fields.Check(job.Enabled, "enabled", "needs cron");
             fields.Check(job.Missed == plain.Missed, "missed", "needs cron");
             fields.Check(job.StartingDeadlineSeconds == plain.StartingDeadlineSeconds, "startingDeadlineSeconds", "needs cron");
-            return;
         }
+    }
+
+    public static void ValidateCron(JsonFields fields, string? cron, string timeZone, DateTimeOffset now)
+    {
+        var zone = CronSchedule.FindZone(timeZone);
+        fields.Check(zone is not null, "timeZone", $"is '{timeZone}', but must be a name in tzdata, such as Europe/Berlin");
+        if (cron is null) return;
 
         try
         {
-            var next = new CronSchedule(job.Cron, zone ?? NodaTime.DateTimeZone.Utc).Next(now);
-            fields.Check(next is not null, "cron", $"'{job.Cron}' never occurs: check its day and month");
+            var next = new CronSchedule(cron, zone ?? NodaTime.DateTimeZone.Utc).Next(now);
+            fields.Check(next is not null, "cron", $"'{cron}' never occurs: check its day and month");
         }
         catch (FormatException e)
         {

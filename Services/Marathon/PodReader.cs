@@ -51,7 +51,7 @@ internal static class PodReader
             KillOldestFirst = scheduling.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
         };
         AppReader.Validate(pod, service, "scaling/instances", "scheduling/upgrade");
-        return AppReader.WithDeadline(pod, service);
+        return BackupFields.AddTo(AppReader.WithDeadline(pod, service), pod);
     }
 
     /// <summary>As in Marathon 1.4, <c>maxInstances</c> only bounds the number beside it.</summary>

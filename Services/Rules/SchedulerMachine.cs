@@ -32,13 +32,14 @@ internal sealed class SchedulerMachine
         (_settings, _recovery) = (settings, new(stored, turn));
         Services = new(stored, access, settings.Principal, _recovery, turn);
         Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses, Setups = Services.Setups };
-        _workloads = [Services, Jobs];
+        _workloads = [Services, Volumes, Jobs];
         Services.Attach(Jobs);
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
         Jobs.CorrectTimes(turn);
         if (_recovery.IsNew)
         {
             Services.Adoption.Restored();
+            Volumes.Restored();
             Jobs.Restored(turn);
         }
     }
@@ -47,9 +48,11 @@ internal sealed class SchedulerMachine
 
     public JobBook Jobs { get; }
 
+    public VolumeBook Volumes => Services.Volumes;
+
     public FrameworkSession Session { get; }
 
-    public DateTimeOffset? NextWake => new[] { Services.NextWake, Jobs.NextWake, Session.NextWake, SurveyAt }.Min();
+    public DateTimeOffset? NextWake => new[] { Services.NextWake, Volumes.NextWake, Jobs.NextWake, Session.NextWake, SurveyAt }.Min();
 
     private bool ListsAll =>
         _recovery.RestoredAt is not null || Services.NeedsAgents || Services.HasUnverifiedVolumes || Jobs.UnreachableAgents.Any()
@@ -64,15 +67,16 @@ internal sealed class SchedulerMachine
     public void Decide(Turn turn)
     {
         Array.ForEach(_workloads, workload => workload.Advance(turn));
-        FollowJobs(turn);
+        Follow(turn);
         var offers = Session.OffersToMatch(turn).Where(pool => !_recovery.IsUnseen(pool.Offer.SlaveId.Value)).ToList();
         foreach (var workload in offers.Count == 0 ? [] : _workloads)
         {
-            offers.ForEach(offer => workload.Offer(offer, turn));
+            // A drained agent offers only for the sake of its volumes. Services know of drains, and jobs do not.
+            offers.FindAll(pool => workload != Jobs || !Services.IsDrained(pool.Offer)).ForEach(offer => workload.Offer(offer, turn));
             workload.Advance(turn);
         }
 
-        FollowJobs(turn);
+        Follow(turn);
     }
 
     /// <summary>The frameworks that a restore has left over. The host tears each down and calls <see cref="FrameworkEnded"/>.</summary>
@@ -94,7 +98,7 @@ internal sealed class SchedulerMachine
 
         HashSet<string> away = [.. Services.UnreachableAgents, .. Jobs.UnreachableAgents, .. _recovery.Unseen];
         var agents = _recovery.Awaited.Union(Services.AgentsToInspect).Union(Jobs.AgentsToInspect).Union(_facts?.Successors(away) ?? []);
-        return _pacing.Begin(new(ListsAll, Services.NeedsQuota, [.. agents]), now);
+        return _pacing.Begin(new(ListsAll, Services.NeedsQuota, [.. agents]) { Opened = Volumes.DrainedAgentsInUse() }, now);
     }
 
     /// <summary>Null means that the masters did not answer.</summary>
@@ -124,10 +128,10 @@ internal sealed class SchedulerMachine
         Jobs.Observe(facts, Session.FrameworkId, _settings.AgentTimeout, turn);
     }
 
-    /// <summary>A step that has just begun starts its jobs, and a job's end begins the next step.</summary>
-    private void FollowJobs(Turn turn)
+    /// <summary>A step that has just begun starts its jobs, and a job's end begins the next step. Volumes stop and switch copies.</summary>
+    private void Follow(Turn turn)
     {
-        if (Services.FollowsJobs) Services.Advance(turn);
+        if (Services.FollowsJobs || Services.HasUnplanned) Services.Advance(turn);
     }
 
     private List<(TaskId Task, SlaveId Agent)> Tasks() => [.. _workloads.SelectMany(workload => workload.Tasks)];

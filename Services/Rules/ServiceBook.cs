@@ -40,6 +40,7 @@ internal sealed class ServiceBook : IWorkload
         (Publishing, Uses) = (new(_table, stored, access), new(_table, access));
         Setups = new(_table, access.DefaultUser);
         Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses, Setups.Volumes);
+        Volumes = new(new(_table, _agents, _copies, _orphans, _releases, recovery), stored, access, principal);
         Adoption = new(_table, _deployments, _orphans, _releases, access);
         _copies.HoldKills();
     }
@@ -47,6 +48,8 @@ internal sealed class ServiceBook : IWorkload
     public ServiceRequests Requests { get; }
 
     public CopyAdoption Adoption { get; }
+
+    public VolumeBook Volumes { get; }
 
     public PublishRules Publishing { get; }
 
@@ -56,6 +59,9 @@ internal sealed class ServiceBook : IWorkload
 
     /// <summary>A deployment waits for a job, so <see cref="Advance"/> must follow each change of the jobs.</summary>
     public bool FollowsJobs => _table.WithJobs.Count > 0;
+
+    /// <summary>A volume operation has changed a service since the last <see cref="Advance"/>.</summary>
+    public bool HasUnplanned => _table.Unplanned.Count > 0;
 
     public bool NeedsRouters => _table.Routed.Count > 0;
 
@@ -132,6 +138,8 @@ internal sealed class ServiceBook : IWorkload
 
     public void FindVolumes(SlaveView agent) => _orphans.Found(agent.Info, agent.Session, agent.Total);
 
+    public bool IsDrained(Offer offer) => _agents.IsDrained(offer.SlaveId.Value, offer.Hostname);
+
     public void ReplanAll() => _replansAll = true;
 
     /// <summary>Returns false if a copy cannot leave the agent, because its volumes are there.</summary>
@@ -150,6 +158,7 @@ internal sealed class ServiceBook : IWorkload
     public void ExcuseOutage()
     {
         _copies.HoldKills();
+        Volumes.ExcuseOutage();
         _replansAll = true;
         foreach (var service in _table.Services.Values)
         {
@@ -177,6 +186,7 @@ internal sealed class ServiceBook : IWorkload
         {
             _offers.ForEach(_releases.Offer);
             _offers.ForEach(pool => OwnersIn(pool));
+            _offers.ForEach(Volumes.Marks.Offer);
             Plan();
             _offers.ForEach(pool => OwnersIn(pool).ForEach(copy => Guard(copy.Service, () => VolumeMatcher.WithholdRoom(copy, pool))));
             _offers.ForEach(_orphans.WithholdRoom);
@@ -256,6 +266,7 @@ internal sealed class ServiceBook : IWorkload
         var hold = isExclusive ? _recovery.ExclusiveHold : _recovery.Hold;
         var result = hold is null ? ServiceReconciler.Reconcile(service, _agents, _table.Now) : new(_table.Now) { Wanted = service.Wanted };
         hold ??= result.Queue is not null && !service.Definition.Volumes.IsEmpty ? _recovery.NewVolumesHold : null;
+        hold ??= result.Queue is not null ? Volumes.HoldOf(service) : null;
         service.HoldReason = hold ?? result.HoldReason;
         service.Progress = hold is null ? service.Progress : service.Progress with { At = _table.Now };
         service.Home = result.Queue is null ? null : Setups.Volumes.HomeOf(service.Definition);

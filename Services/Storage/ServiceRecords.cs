@@ -27,6 +27,11 @@ internal static class ServiceRecords
     /// <summary>By agent ID: whether the scheduler has inspected the agent since the restore.</summary>
     public static readonly RecordKind<string> RecoveryAgent = new("service-recovery-agent");
 
+    public static readonly RecordKind<VolumeOperation> Operation = new("volume-operation");
+
+    /// <summary>By service ID.</summary>
+    public static readonly RecordKind<BackupRecord> Backups = new("volume-backups");
+
     /// <summary>By role.</summary>
     public static readonly RecordKind<Routing.PublishGrant> Grant = Routing.PublishGrant.Kind;
 
@@ -36,7 +41,7 @@ internal static class ServiceRecords
     public static readonly ImmutableArray<string> Names =
     [
         Framework.Name, Service.Name, Version.Name, Copy.Name, Group.Name, Deployment.Name, Release.Name, Scale.Name, Orphan.Name,
-        Restored.Name, Recovery.Name, RecoveryAgent.Name, Grant.Name,
+        Restored.Name, Recovery.Name, RecoveryAgent.Name, Grant.Name, Operation.Name, Backups.Name,
     ];
 
     public static string KeyOf(ServiceDefinition version) => $"{version.Id}@{version.Version.ToUnixTimeMilliseconds()}";
@@ -141,13 +146,17 @@ internal sealed record CopyRecord
     [Id(13)]
     public bool IsRestored { get; init; }
 
-    /// <summary>Another volume has taken this one's number, so no service claims it again.</summary>
+    /// <summary>Another volume has taken this one's number, so no copy starts on it again.</summary>
     [Id(14)]
     public bool IsSuperseded { get; init; }
 
     /// <summary>In the store, the task's real version. The task names a whole one, because format version 2 knows no other.</summary>
     [Id(15)]
     public DateTimeOffset? ScaledVersion { get; init; }
+
+    /// <summary>The copy has switched to or from these volumes, and no offer has shown yet that their marks say so.</summary>
+    [Id(16)]
+    public bool HasOldMarks { get; init; }
 }
 
 /// <summary>The order to destroy a copy's volumes and give up its reservation.</summary>
@@ -176,7 +185,14 @@ internal sealed record ScaledVersion(
     [property: Id(2)] DateTimeOffset ConfigVersion,
     [property: Id(3)] int Instances,
     [property: Id(4)] string? Principal,
-    [property: Id(5)] string? Verbatim);
+    [property: Id(5)] string? Verbatim)
+{
+    [Id(6)]
+    public BackupPolicy? Backup { get; init; }
+
+    [Id(7)]
+    public bool MovesOnDrain { get; init; }
+}
 
 /// <summary>How far the scheduler has come in finding what ran after the backup.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.ServiceRecoveryRecord")]

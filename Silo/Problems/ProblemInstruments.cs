@@ -32,6 +32,8 @@ internal sealed class ProblemInstruments
         meter.CreateObservableGauge(
             "service.copies_ready", () => ByService(one => one.Tasks.Count(copy => WorkProblems.IsReady(one, copy))), null,
             "Copies of one service that are healthy and ready.");
+        meter.CreateObservableGauge(
+            "service.backup_age_seconds", BackupAges, null, "The age of the last good backup of one service, for its worst copy.");
         meter.CreateObservableGauge("job.runs_active", () => ByJob(one => one.Active.Length), null, "Runs of one job that wait or run.");
         meter.CreateObservableCounter(
             "job.runs_succeeded", () => ByJob(one => one.SuccessCount), null, "Runs of one job that have succeeded.");
@@ -42,6 +44,12 @@ internal sealed class ProblemInstruments
 
     private IEnumerable<Measurement<long>> ByService(Func<ServiceStatus, long> value) =>
         _facts.Services.Services.Select(one => new Measurement<long>(value(one), Tag("service", one.Definition.Id[1..])));
+
+    private IEnumerable<Measurement<long>> BackupAges() =>
+        from service in _facts.Services.Services
+        let oldest = service.Backups.Min(copy => copy.SucceededAt)
+        where oldest is not null
+        select new Measurement<long>((long)(_facts.Now - oldest.Value).TotalSeconds, Tag("service", service.Definition.Id[1..]));
 
     // Prometheus has a label 'job' of its own.
     private IEnumerable<Measurement<long>> ByJob(Func<Job, long> value) =>

@@ -37,6 +37,12 @@ internal static class RouteChecks
             throw new ApiException(409, $"Upgrade all silos, because an older one would drop fields of {id}");
     }
 
+    public static void DemandVolumeOperations(ApiRequest request)
+    {
+        if (!request.Service<PartitionSupport>().PreparesTasks)
+            throw new ApiException(409, "Upgrade all silos before you export, back up or move volumes");
+    }
+
     /// <summary>A scheduler of an earlier release would drop the fields without a word.</summary>
     public static void DemandSupport(ApiRequest request)
     {

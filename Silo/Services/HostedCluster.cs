@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using MesosOrleans.Connection;
 using MesosOrleans.Frameworks;
+using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
@@ -43,6 +44,8 @@ internal sealed class HostedCluster(IClusterClient client, RegistryViewClient re
     {
         var views = await Inspect(query.Inspect);
         var orders = await client.Allocator().ReadOrders();
+        if (!orders.Opened.SequenceEqual(query.Opened)) await client.Allocator().AsReference<IOpeningGrain>().Open(query.Opened);
+
         var usage = query.ReadsQuota ? await client.Allocator().AsReference<IQuotaGrain>().ReadUsage() : null;
         var registry = query.ListsAll ? await registries.Read() : null;
         return AgentFacts.Of(orders, registry?.Slaves, agent => registry!.Unreachable.ContainsKey(agent), views, usage);

@@ -14,7 +14,7 @@ namespace MesosOrleans.Silo.Services;
 internal sealed class ServicesGrain(
     RegistryRecordsClient registry, Serializer serializer, HostedCluster cluster, IServiceAccess access, ISiloGateways silos,
     ServiceInstruments instruments, IGrainFactory grains, SubmissionGate gate, ILogger<ServicesGrain> log)
-    : Grain, IServicesGrain, IJobsGrain, IServiceRoutesGrain, IDisposable
+    : Grain, IServicesGrain, IJobsGrain, IVolumesGrain, IServiceRoutesGrain, IDisposable
 {
     private const int MaxChangeBytes = RecordSizes.MaxWrite - RecordSizes.MaxBatch;
 
@@ -92,6 +92,18 @@ internal sealed class ServicesGrain(
     public Task<JobResult> ChangeJob(JobChange change) =>
         _scheduler.Ask((machine, turn) => machine.Jobs.Change(change, turn), change.Principal);
 
+    public Task<ImmutableArray<VolumeOperation>> ReadOperations(string? serviceId) => Read(machine => machine.Volumes.Read(serviceId));
+
+    public Task<VolumeOperation?> FindOperation(string id) => Read(machine => machine.Volumes.Find(id));
+
+    public Task<BackupRecord?> ReadBackups(string serviceId) => Read(machine => machine.Volumes.BackupsOf(serviceId));
+
+    public Task<VolumeResult> StartOperation(VolumeRequest request) =>
+        _scheduler.Ask((machine, _) => machine.Volumes.Requests.Start(request), request.Principal);
+
+    public Task<VolumeResult> CancelOperation(string id, string? principal) =>
+        _scheduler.Ask((machine, _) => machine.Volumes.Requests.Cancel(id, principal), principal);
+
     public Task<RouteUpdate?> ReadRoutes(RouteCursor cursor, string[] lagging) => _scheduler.ReadRoutes(cursor, lagging);
 
     public Task<PublishGrant[]> ReadGrants() => _scheduler.Ask((machine, _) => machine.Services.Publishing.Grants);
@@ -99,10 +111,12 @@ internal sealed class ServicesGrain(
     public Task<ServiceResult> SetGrant(string role, PublishGrant? grant) =>
         _scheduler.Ask((machine, _) => machine.Services.Publishing.SetGrant(role, grant));
 
-    private async Task<ImmutableArray<Job>> FindJobs(string? id)
+    private Task<ImmutableArray<Job>> FindJobs(string? id) => Read(machine => machine.Jobs.Read(id));
+
+    private async Task<T> Read<T>(Func<SchedulerMachine, T> read)
     {
         await _scheduler.Read(); // This fails if another scheduler has taken over.
-        return await _scheduler.Ask((machine, _) => machine.Jobs.Read(id));
+        return await _scheduler.Ask((machine, _) => read(machine));
     }
 
     /// <summary>A write that the registry refuses would restart the scheduler of all services.</summary>

@@ -29,7 +29,7 @@ Maintainer: The MesosOrleans authors <${DEBEMAIL:-root@localhost}>
 Installed-Size: $(du -sk "$root" | cut -f1)
 Depends: libc6 (>= $(getconf GNU_LIBC_VERSION | cut -d' ' -f2)), passwd, tzdata
 Recommends: aspnetcore-runtime-10.0, containernetworking-plugins, iptables
-Suggests: docker.io, runc
+Suggests: docker.io, restic, rsync, runc
 Conflicts: mesos
 Section: admin
 Priority: optional

@@ -152,6 +152,18 @@ tests:
 
   - interval: 1m
     input_series:
+      - { series: 'problems_open{kind="backup_failing"}', values: 0+0x9 1+0x29 0+0x10 }
+    alert_rule_test:
+      - { alertname: MesosBackupFailing, eval_time: 10m, exp_alerts: [] }
+      - alertname: MesosBackupFailing
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Services whose backup has failed or is overdue: 1. See 'mesos status'." }
+      - { alertname: MesosBackupFailing, eval_time: 50m, exp_alerts: [] }
+
+  - interval: 1m
+    input_series:
       - { series: 'problems_open{kind="address_failing"}', values: 0+0x9 2+0x29 0+0x10 }
     alert_rule_test:
       - { alertname: MesosAddressFailing, eval_time: 14m, exp_alerts: [] }

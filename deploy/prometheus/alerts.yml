@@ -86,6 +86,13 @@ groups:
         annotations:
           summary: "Jobs that have failed or cannot start: {{ $value }}. See 'mesos status'."
 
+      - alert: MesosBackupFailing
+        expr: max(problems_open{kind="backup_failing"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Services whose backup has failed or is overdue: {{ $value }}. See 'mesos status'."
+
       - alert: MesosAddressFailing
         expr: max(problems_open{kind="address_failing"}) > 0
         for: 5m

@@ -118,8 +118,8 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
     /// <summary>Does what is due for the copy.</summary>
     public void Tend(CopyState copy)
     {
-        var isInDoubt =
-            copy is { Record.UnreachableSince: not null } or { HasEnded: true, HasVolumes: true, Record.HasReachedAgent: false };
+        var isInDoubt = copy is { Record.UnreachableSince: not null }
+            or { HasEnded: true, HasVolumes: true, Record: { HasReachedAgent: false } or { IsSuperseded: true } };
         _ = isInDoubt ? table.InDoubt.Add(copy) : table.InDoubt.Remove(copy);
         if (copy.HasEnded)
         {

@@ -228,7 +228,7 @@ internal sealed class ChangePlan
         var isDeployed = service?.Record.StableVersion == before?.Version;
         return before is null ? new(edit.Id, null, after, DeploymentActionType.Start)
             : before.ConfigVersion != after.ConfigVersion ? new(edit.Id, before, after, DeploymentActionType.Restart)
-            : isDeployed && (before.Instances, before.Verbatim) == (after.Instances, after.Verbatim) ? new(edit.Id, before, before, null)
+            : isDeployed && DefinitionComparer.HasSameScale(before, after) ? new(edit.Id, before, before, null)
             : new(edit.Id, before, after, DeploymentActionType.Scale);
     }
 

@@ -10,7 +10,11 @@ namespace MesosOrleans.Services;
 /// <param name="ListsAll">The scheduler needs the list of agents.</param>
 /// <param name="ReadsQuota">The scheduler needs the roles' usage.</param>
 /// <param name="Inspect">The agents whose tasks and volumes the scheduler needs.</param>
-internal sealed record AgentQuery(bool ListsAll, bool ReadsQuota, ImmutableArray<string> Inspect);
+internal sealed record AgentQuery(bool ListsAll, bool ReadsQuota, ImmutableArray<string> Inspect)
+{
+    /// <summary>The drained agents that should still offer to the scheduler, sorted.</summary>
+    public ImmutableArray<string> Opened { get; init; } = [];
+}
 
 /// <summary>What offers do not tell, and a framework outside the silos would read from <c>/machines</c> and <c>/slaves</c>.</summary>
 /// <param name="Draining">Agent IDs, and host names in lower case.</param>

@@ -47,6 +47,7 @@ internal sealed class GroupVolumes(ServiceTable table, string defaultUser)
         foreach (var mount in work.Task.Mounts)
         {
             if (CopyOf(work, mount) is not { HasNeverRun: false } copy) return new(null, $"no volume '{mount.Volume}' yet");
+            if (table.IsPaused(copy)) return new(null, $"no use of volume '{mount.Volume}' while it is copied");
 
             found.Add((mount.Volume, copy));
         }
@@ -89,7 +90,7 @@ internal sealed class GroupVolumes(ServiceTable table, string defaultUser)
 
     private CopyState? CopyOf(string holder) =>
         table.Find(holder)?.Copies.Where(copy => copy is { HasVolumes: true, Record.IsWiped: false })
-            .MaxBy(copy => (-copy.Number, copy.IsLive, copy.Task.StagedAt));
+            .Where(copy => !copy.Record.IsSuperseded).MaxBy(copy => (-copy.Number, copy.IsLive, copy.Task.StagedAt));
 
     private IEnumerable<string> Companions(ServiceDefinition holder)
     {

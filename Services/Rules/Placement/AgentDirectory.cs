@@ -57,6 +57,8 @@ internal sealed class AgentDirectory
     public bool IsLeaving(string agent, string host, ServiceDefinition service) =>
         IsDrained(agent, host) || (service is { EveryAgent: false, Volumes.IsEmpty: true } && _scheduled.ContainsKey(agent));
 
+    public bool HasDrains => !_facts.Draining.IsEmpty;
+
     public bool IsDrained(string agent, string host) =>
         !_facts.Draining.IsEmpty && (_facts.Draining.Contains(agent) || _facts.Draining.Contains(host.ToLowerInvariant()));
 

@@ -56,9 +56,9 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
         return [CopyNumbers.LowestFree(demand.Service.Copies)];
     }
 
-    private static bool WaitsFor(OfferPool pool, CopyState copy, LaunchDemand demand)
+    private bool WaitsFor(OfferPool pool, CopyState copy, LaunchDemand demand)
     {
-        if (!copy.HasEnded || !pool.Withheld.ContainsKey(copy.Task.InstanceId))
+        if (!copy.HasEnded || !pool.Withheld.ContainsKey(copy.Task.InstanceId) || copy.Record.IsSuperseded || table.IsPaused(copy))
         {
             return false;
         }

@@ -19,6 +19,9 @@ internal static class VolumeMatcher
     /// <summary>The instance ID in a volume's ID or in a reservation's label.</summary>
     public static string? OwnerOf(Resource entry) => entry.Disk?.Persistence?.Id.Split('#')[0] ?? ReservedFor(entry);
 
+    public static Reservation ReservationOf(string instance, string role, string principal) =>
+        new(role, principal) { Labels = [new(OwnerLabel, instance)] };
+
     public static string? ReservedFor(Resource entry) =>
         entry.Reservations is [.., { Labels: [{ Key: OwnerLabel, Value: var instance }] }] ? instance : null;
 
@@ -68,7 +71,7 @@ internal static class VolumeMatcher
     public static Placement Reserve(ServiceDefinition service, string instance, OfferPool pool, Room room, string principal)
     {
         var placement = OfferMatcher.Pick(service.Task, pool, room);
-        var reservation = new Reservation(service.Task.Role, principal) { Labels = [new(OwnerLabel, instance)] };
+        var reservation = ReservationOf(instance, service.Task.Role, principal);
         Resource Reserved(Resource entry) => entry.Role == Resource.AnyRole ? entry.Reserve(reservation) : entry;
         var added = (placement.Resources + Resources.Of([.. room.Disks])).Unreserved;
         var surplus = room.Own - room.Own.Intersect(placement.Resources);

@@ -19,6 +19,15 @@ internal sealed class VolumeReleases(ServiceTable table, IStoredRecords stored)
 
     public IEnumerable<string> Roles => _orders.Values.Select(order => order.Role);
 
+    /// <summary>Destroys the volumes among these resources of an instance, and unreserves all that was reserved for it.</summary>
+    public static void GiveUp(Resources own, string instance, OfferPool pool)
+    {
+        var reserved = own.Where(entry => VolumeMatcher.ReservedFor(entry) == instance)
+            .Select(entry => entry.IsVolume ? entry.WithoutVolume() : entry);
+        pool.Apply(OfferOperation.Destroy(own.Volumes), own.Volumes, reserved - reserved.Intersect(own));
+        pool.Apply(OfferOperation.Unreserve(reserved), reserved, Resources.Empty);
+    }
+
     public bool Destroys(string instance) => _orders.GetValueOrDefault(instance) is { KeepsVolumes: false };
 
     public void Add(ServiceTask task, bool keepsVolumes = false)
@@ -37,13 +46,10 @@ internal sealed class VolumeReleases(ServiceTable table, IStoredRecords stored)
         foreach (var (instance, order) in _orders.Where(pair => pair.Value.Role == pool.Offer.Role).ToList())
         {
             var own = pool.Left.Where(entry => VolumeMatcher.OwnerOf(entry) == instance);
-            var isVoid = order.KeepsVolumes && !own.Volumes.IsEmpty;
+            var isVoid = order.KeepsVolumes && !own.Volumes.List.All(VolumeMarks.IsMark);
             if (!own.IsEmpty && !isVoid)
             {
-                var reserved = own.Where(entry => VolumeMatcher.ReservedFor(entry) == instance)
-                    .Select(entry => entry.IsVolume ? entry.WithoutVolume() : entry);
-                pool.Apply(OfferOperation.Destroy(own.Volumes), own.Volumes, reserved - reserved.Intersect(own));
-                pool.Apply(OfferOperation.Unreserve(reserved), reserved, Resources.Empty);
+                GiveUp(own, instance, pool);
                 _absentSince.Remove(instance);
             }
             else if (isVoid || table.Now > order.At + Expiry || (order.AgentId == pool.Offer.SlaveId.Value

@@ -9,6 +9,11 @@ internal static class DefinitionComparer
     /// <summary>True if the copies of one definition can serve as copies of the other.</summary>
     public static bool HasSameConfig(ServiceDefinition left, ServiceDefinition right) => AreEqual(Config(left), Config(right));
 
+    /// <summary>Compares the fields whose change replaces no copy.</summary>
+    public static bool HasSameScale(ServiceDefinition left, ServiceDefinition right) =>
+        (left.Instances, left.Verbatim, left.MovesOnDrain) == (right.Instances, right.Verbatim, right.MovesOnDrain)
+        && AreEqual(left.Backup, right.Backup);
+
     /// <summary>A definition that was rebuilt from an agent knows only where its volumes are mounted.</summary>
     public static bool HasSameVolumes(ServiceDefinition left, ServiceDefinition right) => left.IsRecovered || right.IsRecovered
         ? left.Volumes.Select(volume => volume.ContainerPath).SequenceEqual(right.Volumes.Select(volume => volume.ContainerPath))
@@ -26,6 +31,8 @@ internal static class DefinitionComparer
         },
         Instances = 0,
         Verbatim = null,
+        Backup = null,
+        MovesOnDrain = false,
         Version = default,
         ConfigVersion = default,
         LastScalingAt = default,

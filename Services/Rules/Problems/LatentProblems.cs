@@ -2,14 +2,14 @@ using MesosOrleans.Api;
 
 namespace MesosOrleans.Services;
 
-/// <summary>The problems of a service whose copies look well: its clients fail, what it uses is gone, or a restart would fail.</summary>
+/// <summary>The problems of a service whose copies look well: its clients fail, what it uses is gone, or a restart or backup fails.</summary>
 internal sealed class LatentProblems(ProblemFacts facts)
 {
     public IEnumerable<Problem> Of(ServiceStatus service)
     {
         if (service.Definition.Instances == 0) return [];
 
-        Problem?[] found = [OfClients(service), OfUses(service), OfLaunch(service) ?? OfSecrets(service)];
+        Problem?[] found = [OfClients(service), OfUses(service), OfLaunch(service) ?? OfSecrets(service), OfBackups(service)];
         return found.OfType<Problem>();
     }
 
@@ -44,6 +44,22 @@ internal sealed class LatentProblems(ProblemFacts facts)
 
         var name = NameOf(service);
         return new(Problem.RestartWouldFail, name, $"{name} would not survive a restart", error, $"mesos describe service {name}");
+    }
+
+    private Problem? OfBackups(ServiceStatus service)
+    {
+        if (service.Backups.FirstOrDefault(one => one.Failure is not null || one.OverdueAt <= facts.Now) is not { } backup) return null;
+
+        var name = NameOf(service);
+        var copy = $"{name}#{backup.Number}";
+        var last = backup.SucceededAt is { } at ? $"The last good backup is of {at:u}." : "No backup has succeeded yet.";
+        if (backup.Failure is null)
+        {
+            return new(Problem.BackupFailing, name, $"the backup of {copy} is overdue", last, $"mesos volumes operations {name}");
+        }
+
+        var cause = $"{backup.Failure.TrimEnd('.')}. {last}";
+        return new(Problem.BackupFailing, name, $"the backup of {copy} has failed", cause, $"mesos volumes backup {copy}");
     }
 
     /// <summary>A rollback keeps the copies that have the former value, and each replacement gets the new one.</summary>

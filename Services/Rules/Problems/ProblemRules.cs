@@ -65,8 +65,12 @@ internal static class ProblemRules
             from copy in service.Tasks
             where (machine.CordonedAgents is [] ? machine.Agents : machine.CordonedAgents).Contains(copy.AgentId)
             select $"{service.Definition.Id[1..]}#{copy.Index} cannot leave: "
-                + (facts.WhyWaiting(service.Definition.Id) ?? "too few other copies are ready");
+                + (facts.WhyWaiting(service.Definition.Id) ?? ReasonOf(service.Definition));
         return copies.FirstOrDefault();
+
+        static string ReasonOf(ServiceDefinition service) => service.MovesOnDrain
+            ? $"its volume has not moved yet; see 'mesos volumes operations {service.Id[1..]}'"
+            : "too few other copies are ready";
     }
 
     private static IEnumerable<Problem> OfAgents(ProblemFacts facts)

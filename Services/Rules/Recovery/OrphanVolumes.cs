@@ -24,16 +24,15 @@ internal sealed class OrphanVolumes(
     {
         List<CopyState> owners = [];
         foreach (var volumes in resources.Volumes.List.Where(one => one.Disk!.Persistence!.Principal == principal)
-            .GroupBy(VolumeMatcher.OwnerOf).Where(volumes => !releases.Destroys(volumes.Key!)))
+            .GroupBy(VolumeMatcher.OwnerOf).Where(IsSettled))
         {
             if (!table.Copies.TryGetValue(volumes.Key!, out var copy))
             {
-                var record = _orphans.GetValueOrDefault(volumes.Key!) ?? Describe(volumes.Key!, Resources.Of([.. volumes]));
-                if (record.Task.AgentId != agent.Id!.Value.Value)
-                {
-                    Put(On(agent, session, record));
-                    table.Services.Values.Where(service => IsFor(record, service.Id)).ToList().ForEach(table.Touch);
-                }
+                FoundOrphan(agent, session, volumes);
+            }
+            else if (volumes.Any(volume => VolumeMarks.Is(volume, VolumeMarks.Replaced)))
+            {
+                table.Put(copy, copy.Record with { IsSuperseded = true });
             }
 
             if (copy is not null && copy.Task.AgentId != agent.Id!.Value.Value && (copy.HasEnded || session > copy.Record.AgentSession
@@ -46,6 +45,9 @@ internal sealed class OrphanVolumes(
         }
 
         return owners;
+
+        bool IsSettled(IGrouping<string?, Resource> volumes) =>
+            !releases.Destroys(volumes.Key!) && !table.Filling.Contains(volumes.Key!) && !volumes.All(VolumeMarks.IsMark);
     }
 
     public void WithholdRoom(OfferPool pool) => pool.Left.Volumes.List.Select(VolumeMatcher.OwnerOf).Distinct()
@@ -62,7 +64,9 @@ internal sealed class OrphanVolumes(
             var (task, copy) = (record.Task, table.Copies.GetValueOrDefault(record.Task.InstanceId));
             if (copy is not null && task.VolumeIds.All(present.Contains))
             {
-                table.Put(copy, copy.Record with { HasReachedAgent = true });
+                // A person can destroy the mark, to use the volumes after all.
+                var isReplaced = present.Contains(VolumeMarks.IdOf(task.InstanceId, VolumeMarks.Replaced));
+                table.Put(copy, copy.Record with { HasReachedAgent = true, IsSuperseded = isReplaced });
             }
             else if (!task.VolumeIds.Any(present.Contains)
                 && (task.AgentId == agent.Info.Id!.Value.Value || (task.Host, record.AgentPort) == (agent.Info.Hostname, agent.Info.Port)))
@@ -92,7 +96,8 @@ internal sealed class OrphanVolumes(
 
         foreach (var rivals in service.Copies.Where(copy => copy.HasVolumes && !copy.Record.IsWiped).ToLookup(one => one.Number))
         {
-            var ranked = rivals.OrderByDescending(copy => (copy.IsLive && copy.IsConfirmed && !IsAway(copy), copy.Task.StagedAt));
+            var ranked = rivals.OrderByDescending(copy =>
+                (copy.IsLive && copy.IsConfirmed && !IsAway(copy), !copy.Record.IsSuperseded, copy.Task.StagedAt));
             ranked.Skip(1).Where(IsAway).ToList().ForEach(copy => Abandon(copy, isSuperseded: true));
         }
 
@@ -108,11 +113,20 @@ internal sealed class OrphanVolumes(
         {
             Task = copy.Task with { State = TaskState.Lost },
             OwnDefinition = new() { Id = "", Task = owner, Volumes = copy.Definition.Volumes, IsRecovered = true },
-            IsSuperseded = isSuperseded,
+            IsSuperseded = isSuperseded || copy.Record.IsSuperseded,
+            HasOldMarks = false,
             IsStopping = false,
             UnreachableSince = null,
             EndedAt = table.Now,
         });
+    }
+
+    /// <summary>Takes a copy from its service, because other volumes have got its data. It keeps no room to run in.</summary>
+    public void Replace(CopyState copy)
+    {
+        Abandon(copy, isSuperseded: true);
+        var orphan = _orphans[copy.Task.InstanceId];
+        Put(orphan with { HasOldMarks = true, Resources = orphan.Resources.Volumes });
     }
 
     /// <summary>Refuses a new service that could not use the volumes under its name, and so would start on empty ones.</summary>
@@ -129,6 +143,12 @@ internal sealed class OrphanVolumes(
             ? Refusals.Of(ServiceRefusal.Forbidden, $"Not authorized: an earlier {edit.Id} has left a volume, and --acls does not allow "
                 + "run_tasks and register_frameworks for its owner. Choose another name, or ask an operator to apply this definition.")
             : null;
+
+    public void Put(CopyRecord orphan)
+    {
+        _orphans[orphan.Task.InstanceId] = orphan;
+        table.Turn.Put(ServiceRecords.Orphan, orphan.Task.InstanceId, orphan);
+    }
 
     public void Forget(string instance)
     {
@@ -167,6 +187,18 @@ internal sealed class OrphanVolumes(
         AgentSession = session,
     };
 
+    private void FoundOrphan(SlaveInfo agent, long session, IGrouping<string?, Resource> volumes)
+    {
+        var data = Resources.Of([.. volumes.Where(volume => !VolumeMarks.IsMark(volume))]);
+        var known = _orphans.GetValueOrDefault(volumes.Key!) ?? Describe(volumes.Key!, data);
+        var record = known with { IsSuperseded = known.IsSuperseded || volumes.Any(VolumeMarks.IsMark) };
+        if (record.Task.AgentId != agent.Id!.Value.Value || record.IsSuperseded != known.IsSuperseded)
+        {
+            Put(On(agent, session, record));
+            table.Services.Values.Where(service => IsFor(record, service.Id)).ToList().ForEach(table.Touch);
+        }
+    }
+
     /// <summary>A work directory has one agent, and that agent takes a new ID only when its tasks have ended.</summary>
     private void Move(CopyState copy, SlaveInfo agent, long session)
     {
@@ -200,7 +232,4 @@ internal sealed class OrphanVolumes(
         IsRestored = true,
         EndedAt = table.Now,
     };
-
-    private void Put(CopyRecord orphan) =>
-        table.Turn.Put(ServiceRecords.Orphan, orphan.Task.InstanceId, _orphans[orphan.Task.InstanceId] = orphan);
 }

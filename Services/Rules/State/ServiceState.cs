@@ -64,6 +64,8 @@ internal sealed class ServiceState(string id)
 
     public ServiceTask? LastUnhealthy { get; set; }
 
+    public BackupRecord? Backups { get; set; }
+
     public CopyNumbers Numbers => new(Record.NumberEnd ?? 0, Record.NumberGaps);
 
     public bool IsInPlace => Definition.EveryAgent || !Definition.Volumes.IsEmpty;
@@ -75,6 +77,16 @@ internal sealed class ServiceState(string id)
         Record.ServedConfigs is [.., var last] ? Versions.FirstOrDefault(one => one.ConfigVersion == last) : null;
 
     public ServiceDefinition? Find(DateTimeOffset? version) => Versions.FirstOrDefault(one => one.Version == version);
+
+    /// <summary>The copy that has this number's data. A restore of the cluster can leave a rival beside it for a moment.</summary>
+    public CopyState? HolderOf(int number) =>
+        Copies.Where(copy => copy is { HasVolumes: true, Record.IsWiped: false } && copy.Number == number)
+            .MaxBy(copy => (!copy.Record.IsSuperseded, copy.IsLive, copy.Task.StagedAt));
+
+    /// <summary>The copies that should run, and whose volumes hold data.</summary>
+    public IEnumerable<CopyState> WantedHolders() => Copies.Where(copy => Definition.Instances > 0
+        && copy is { HasVolumes: true, HasNeverRun: false, Record: { IsWiped: false, IsSuperseded: false } }
+        && (Definition.EveryAgent || Numbers.Contains(copy.Number)));
 
     public ServiceStatus Status()
     {
@@ -98,6 +110,7 @@ internal sealed class ServiceState(string id)
             Home = Home,
             Crashes = Crashes,
             LastUnhealthy = LastUnhealthy,
+            Backups = BackupRules.HealthOf(this),
         };
     }
 }

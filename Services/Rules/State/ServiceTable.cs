@@ -21,6 +21,7 @@ internal sealed class ServiceTable
             Touch(Services[id] = new(id) { Record = record, Versions = [.. versions[id]] });
             Ids.Add(id);
             if (versions[id].Any(IsRouted)) Routed.Add(Services[id]);
+            if (HasVolumePolicy(Services[id].Definition)) WithVolumePolicy.Add(Services[id]);
             CountPorts(Services[id].Definition, 1);
             Capacity.Set(id, Holding.Of(versions[id]));
         }
@@ -69,6 +70,18 @@ internal sealed class ServiceTable
 
     /// <summary>The services of which any version uses or publishes something.</summary>
     public HashSet<ServiceState> Routed { get; } = [];
+
+    /// <summary>The services that have, or have just had, backups or <c>moveOnDrain</c>.</summary>
+    public HashSet<ServiceState> WithVolumePolicy { get; } = [];
+
+    /// <summary>Why a copy must not start, by its service and number.</summary>
+    public Dictionary<(string Service, int Number), string> Pauses { get; } = [];
+
+    /// <summary>The instance IDs of the volumes that operations are filling.</summary>
+    public HashSet<string> Filling { get; } = [];
+
+    /// <summary>The IDs of the services that were removed since the volume operations last looked.</summary>
+    public List<string> Removed { get; } = [];
 
     /// <summary>The running deployments that have jobs.</summary>
     public List<RunningDeployment> WithJobs { get; } = [];
@@ -160,6 +173,7 @@ internal sealed class ServiceTable
         _versions.Add(service, version, Turn);
         Ids.Add(version.Id);
         if (IsRouted(version)) Routed.Add(service);
+        if (HasVolumePolicy(version)) WithVolumePolicy.Add(service);
         Capacity.Set(version.Id, Holding.Of(service.Versions));
         Turn.Bytes += DefinitionSizes.Of(version);
         CountPorts(version, 1);
@@ -180,6 +194,8 @@ internal sealed class ServiceTable
         Services.Remove(service.Id);
         Ids.Remove(service.Id);
         Routed.Remove(service);
+        WithVolumePolicy.Remove(service);
+        if (!service.Definition.Volumes.IsEmpty) Removed.Add(service.Id);
         Capacity.Set(service.Id, []);
         Unplanned.Remove(service);
         Waiting.Remove(service);
@@ -233,6 +249,10 @@ internal sealed class ServiceTable
         _events.Clear();
         return Draft;
     }
+
+    public bool IsPaused(CopyState copy) => Pauses.ContainsKey((copy.Service.Id, copy.Number));
+
+    private static bool HasVolumePolicy(ServiceDefinition version) => version.Backup is not null || version.MovesOnDrain;
 
     private static bool IsRouted(ServiceDefinition version) =>
         version.Publish.Length + version.Task.Uses.Length > 0 || version.Task.GroupNames is true;

@@ -54,7 +54,11 @@ internal sealed class VersionStore
             var (shared, key) = (BaseOf(service, old), ServiceRecords.KeyOf(old));
             if (shared.Version != old.Version && _scaled.Add(key))
             {
-                var scaled = new ScaledVersion(old.Id, old.Version, old.ConfigVersion, old.Instances, old.Principal, old.Verbatim);
+                var scaled = new ScaledVersion(old.Id, old.Version, old.ConfigVersion, old.Instances, old.Principal, old.Verbatim)
+                {
+                    Backup = old.Backup,
+                    MovesOnDrain = old.MovesOnDrain,
+                };
                 turn.Delete(ServiceRecords.Version, key);
                 turn.Put(ServiceRecords.Scale, key, scaled);
                 service.Versions = service.Versions.SetItem(index, Expand(shared, scaled));
@@ -79,5 +83,7 @@ internal sealed class VersionStore
         Instances = scaled.Instances,
         Principal = scaled.Principal,
         Verbatim = scaled.Verbatim,
+        Backup = scaled.Backup,
+        MovesOnDrain = scaled.MovesOnDrain,
     };
 }

@@ -34,6 +34,12 @@ internal static class MarathonEndpoints
         app.MapWork(
             "jobs", "Scheduled jobs: GET, POST and PUT; below /ID also DELETE, /pause, /resume and /runs.",
             request => new Jobs.JobRoutes(request).Answer());
+        app.MapWork(
+            "volume-operations",
+            "Exports, imports, backups, restores and moves: GET, POST of /SERVICE/NUMBER/KIND, and GET and DELETE of /ID.",
+            request => new Volumes.VolumeRoutes(request).Operations());
+        app.MapWork(
+            "volume-backups", "GET /SERVICE lists the backups of its copies.", request => new Volumes.VolumeRoutes(request).Backups());
         app.MapV2(
             "grants", ResourceRights.OwnWork with { ForOperators = new("/v2/grants", "change what a role can publish") },
             "What roles may publish: GET, PUT, and DELETE of /ROLE.", request => new Routes.GrantRoutes(request).Answer());

@@ -4,6 +4,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
+using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Silo.Http;
 using MesosOrleans.Silo.Http.Api;
@@ -129,6 +130,8 @@ internal sealed class SecretRoutes(
         var services = (await scheduler.Ask(grain => grain.ReadAll())).Services.Select(one => one.Definition);
         var jobs = (await scheduler.Ask(_ => grains.Jobs().ReadAll())).Select(one => one.Definition);
         var work = services.Select(one => (Kind: "service", one.Id, one.Task)).Concat(jobs.Select(one => (Kind: "job", one.Id, one.Task)));
+        var backups = services.Where(one => one.Backup is not null);
+        work = work.Concat(backups.Select(one => (Kind: "backup", one.Id, HelperTasks.TemplateOf(one.Task, one.Backup))));
         var declared = work.SelectMany(one => SecretUse.Of(one.Task, catalog), (one, secret) => (secret.Key, Work: one));
 
         // A definition does not declare the secret of its ACME certificate.

@@ -30,9 +30,12 @@ internal sealed record TaskSetup
     [Id(6)]
     public ImmutableArray<SharedMount> Mounts { get => field.IsDefault ? [] : field; init; }
 
+    [Id(7)]
+    public VolumeHelper? Helper { get; init; }
+
     /// <summary>Whether the task must not start on an agent that would ignore this.</summary>
-    public bool IsRequired =>
-        Files.Length + Templates.Length + Prefixes.Length + Mounts.Length > 0 || Tunnel is not null || Hosts is { IsRequired: true };
+    public bool IsRequired => Files.Length + Templates.Length + Prefixes.Length + Mounts.Length > 0
+        || Tunnel is not null || Helper is not null || Hosts is { IsRequired: true };
 }
 
 internal enum TaskFileKind
@@ -84,4 +87,8 @@ internal sealed record SharedMount
 
     [Id(4)]
     public bool IsFilledFromImage { get; init; }
+
+    /// <summary>Null for the agent's default disk.</summary>
+    [Id(5)]
+    public Values.DiskSource? Disk { get; init; }
 }

@@ -12,6 +12,7 @@ namespace MesosOrleans.Api;
 [JsonSerializable(typeof(ServiceList)), JsonSerializable(typeof(VersionList)), JsonSerializable(typeof(DefinitionAnswer))]
 [JsonSerializable(typeof(DeploymentAnswer[])), JsonSerializable(typeof(ChangeAnswer))]
 [JsonSerializable(typeof(JobList)), JsonSerializable(typeof(RunList))]
+[JsonSerializable(typeof(VolumeOperationList)), JsonSerializable(typeof(BackupList))]
 [JsonSerializable(typeof(ErrorAnswer)), JsonSerializable(typeof(TaskStateAnswer))]
 [JsonSerializable(typeof(JoinRequest)), JsonSerializable(typeof(JoinAnswer)), JsonSerializable(typeof(MessageAnswer))]
 [JsonSerializable(typeof(TokenRequest)), JsonSerializable(typeof(TokenAnswer[])), JsonSerializable(typeof(NodeAnswer[]))]

@@ -16,6 +16,7 @@ internal sealed record Problem(
     public const string ClientsFailing = "clients_failing";
     public const string UsedServiceDown = "used_service_down";
     public const string RestartWouldFail = "restart_would_fail";
+    public const string BackupFailing = "backup_failing";
 
     public const string ServiceShort = "service_short", UpdateFailing = "update_failing", CrashLoop = "crash_loop", JobFailed =
         "job_failed",
@@ -27,11 +28,12 @@ internal sealed record Problem(
     public static readonly string[] Kinds =
     [
         LogDegraded, Unknown, ClockSkew, MachineLost, MachineSick, UsedServiceDown, ServiceShort, CrashLoop, ClientsFailing, UpdateFailing,
-        AddressFailing, RestartWouldFail, JobFailed, DrainBlocked, MachinesOut, OffersHoarded, CertificateExpiring,
+        AddressFailing, RestartWouldFail, BackupFailing, JobFailed, DrainBlocked, MachinesOut, OffersHoarded, CertificateExpiring,
     ];
 
     public bool IsOfService() =>
-        Kind is ServiceShort or CrashLoop or UpdateFailing or AddressFailing or ClientsFailing or UsedServiceDown or RestartWouldFail;
+        Kind is ServiceShort or CrashLoop or UpdateFailing or AddressFailing or ClientsFailing or UsedServiceDown or RestartWouldFail
+            or BackupFailing;
 
     /// <summary>Whether this is about a service or job in the group, whose ID begins with a slash.</summary>
     public bool IsIn(string group) =>

@@ -58,6 +58,8 @@ internal static class VolumeHolders
             ("role", Own("role")),
             ("user", Own("user")),
             ("constraints", volume.Node("constraints")?.DeepClone() ?? PlacesOf(users)),
+            ("backup", volume.Node("backup")?.DeepClone()),
+            ("moveOnDrain", volume.Bool("moveOnDrain")),
             ("portDefinitions", new JsonArray()),
             ("container", Fields(("type", "MESOS"), ("volumes", new JsonArray(disk)))));
 

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.AgentHost.Volumes.Helpers;
+
+/// <summary>
+/// Does the agent's part for the helper task of a volume operation; see <see cref="VolumeHelper"/>. It gets most services only when a
+/// helper comes, because they depend on the service that calls it.
+/// </summary>
+internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachments volumes, TimeProvider time) : IContainerAttachment
+{
+    private const int MaxResultBytes = 16 << 10, MaxErrorBytes = 600;
+
+    private static readonly TimeSpan AfterTimeout = TimeSpan.FromMinutes(10);
+
+    /// <summary>The containers that are helpers, or that were recovered and so may be.</summary>
+    private readonly ConcurrentDictionary<ContainerId, bool> _candidates = new();
+
+    private HelperStreams Streams => services.GetRequiredService<HelperStreams>();
+
+    private HookRunner Hooks => services.GetRequiredService<HookRunner>();
+
+    public bool Concerns(ContainerSpec spec) => spec.Setup?.Helper is not null;
+
+    public async Task<ContainerSpec> Attach(ContainerSpec spec, CancellationToken cancel)
+    {
+        var setup = spec.Setup!;
+        var helper = setup.Helper!;
+        _candidates[spec.Id] = true;
+        var layout = new VolumeLayout(services.GetRequiredService<ContainerSettings>().WorkDirectory);
+        foreach (var mount in helper.IsExclusive ? setup.Mounts : [])
+        {
+            await volumes.WhenAlone(layout.DirectoryOf(mount), spec.Id, cancel);
+        }
+
+        if (helper.Hooks is { Before: { } before } hooks
+            && await Hooks.Run("before", before, spec.FrameworkId, hooks.TaskId, cancel) is { } failure)
+        {
+            throw new ContainerizerException(failure);
+        }
+
+        return Streams.Open(spec, helper);
+    }
+
+    public Task Detach(ContainerId container)
+    {
+        if (_candidates.ContainsKey(container)) Streams.Close(container);
+        return Task.CompletedTask;
+    }
+
+    public Task Recover(IReadOnlySet<ContainerId> known, CancellationToken cancel) => Task.CompletedTask;
+
+    /// <summary>A container that a former process of the agent has started.</summary>
+    public void Adopt(ContainerId container) => _candidates[container] = true;
+
+    /// <summary>Runs the command that must follow a helper, however that has ended. Returns its result, or its errors.</summary>
+    public async Task<(ContainerTermination End, string? Output)> Finish(SandboxPath sandbox, ContainerTermination end, string? errors)
+    {
+        if (!_candidates.TryRemove(sandbox.Container, out _)) return (end, errors);
+        if (Find(sandbox.Container) is not var (framework, helper)) return (end, errors);
+
+        var isSuccess = !end.IsLimitation && end.Exit.ExitCode == 0;
+        if (await RunAfter(framework, helper.Hooks) is { } failure && isSuccess)
+        {
+            return (end with { IsLimitation = true, Message = failure }, null);
+        }
+
+        return isSuccess
+            ? (end, OutputFileStore.Tail(Path.Combine(sandbox.Directory, VolumeHelper.ResultFile), 0, MaxResultBytes))
+            : (end, OutputFileStore.Tail(sandbox.Errors, 0, MaxErrorBytes));
+    }
+
+    private (FrameworkId Framework, VolumeHelper Helper)? Find(ContainerId container) =>
+        services.GetRequiredService<ExecutorService>().Read<(FrameworkId, VolumeHelper)?>(machine =>
+        {
+            var executor = machine.Table.Find(container);
+            var task = executor?.Launched.Values.Concat(executor.Queued.Values).Concat(executor.Ended.Values).FirstOrDefault();
+            return task?.Info.Setup?.Helper is { } helper ? (executor!.Framework.Id, helper) : null;
+        });
+
+    private async Task<string?> RunAfter(FrameworkId framework, HelperHooks? hooks)
+    {
+        if (hooks?.After is not { } after) return null;
+
+        using var timeout = new CancellationTokenSource(AfterTimeout, time);
+        try
+        {
+            return await Hooks.Run("after", after, framework, hooks.TaskId, timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            return $"backup.after has not ended within {AfterTimeout.TotalMinutes} minutes";
+        }
+    }
+}

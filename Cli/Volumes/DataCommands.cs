@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Listings;
+using MesosOrleans.Cli.Reservations;
+using MesosOrleans.Cli.Services;
+using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
+
+namespace MesosOrleans.Cli.Volumes;
+
+/// <summary>The verbs of <c>mesos volumes</c> that work on the data of a service's copy.</summary>
+internal static class DataCommands
+{
+    public static readonly Flag<bool> Stop =
+        Flag.Bool("stop", false, "Stops the copy while its files are read, which a database needs.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> From =
+        Flag.Text("from", "Takes the backups of another copy, such as shop/db#0.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> Backup =
+        Flag.Text("backup", "The ID of the backup to restore, in place of the newest.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> Refresh =
+        Flag.Bool("refresh", false, "Reads the repository, in place of what the last backup found there.").FromCommandLineOnly();
+
+    private static readonly Flag[] Waits = [ServiceSession.Wait, ServiceSession.Timeout];
+
+    public static readonly Command[] All =
+    [
+        Verb("export COPY", "Writes a copy's volume to standard output, as a tar archive.", ArchiveCommands.Export, Stop),
+        Verb("import COPY [AGENT]", "Gives a copy a new volume, filled from a tar archive on standard input.", ArchiveCommands.Import),
+        Verb("backup COPY", "Backs a copy's volume up now, as its definition says.", session => Start(session, "backup", []), Waits),
+        Verb("backups SERVICE", "Lists the backups of a service or copy.", ListBackups, Refresh, From),
+        Verb("restore COPY [AGENT]", "Gives a copy a new volume, filled from a backup.", Restore, [From, Backup, .. Waits]),
+        Verb("move COPY [AGENT]", "Moves a copy with its volume to another agent.", Move, Waits),
+        Verb("operations [SERVICE]", "Lists recent exports, imports, backups, restores and moves.", ListOperations),
+        Verb("cancel OPERATION", "Ends an operation. The copy keeps its volume.", Cancel),
+    ];
+
+    /// <summary>The ID of the agent that the second argument names, if there is one.</summary>
+    public static async Task<string?> FindAgent(ServiceSession session)
+    {
+        if (session.Values.Positional is not [_, var name]) return null;
+
+        using var client = new ReservationClient(session.Values, session.Cancel);
+        return (await client.FindAgent(name)).Id;
+    }
+
+    public static void PrintOutcome(ServiceSession session, VolumeOperationAnswer ended, OperationWatch watch) =>
+        session.Print(TerminalText.Escape(ended.Describe()) + "\n", watch.Json);
+
+    private static Command Verb(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] flags) =>
+        ServiceSession.Command("volumes", usage, summary, run, ArgumentKind.Services, flags);
+
+    private static string TimeOf(DateTimeOffset time) => $"{time.UtcDateTime:u}";
+
+    private static string? FromOf(ServiceSession session) => session.Values.Get(From) is { } text ? $"{CopyName.ParseWhole(text)}" : null;
+
+    private static async Task Move(ServiceSession session) =>
+        await Start(session, "move", new() { ["agentId"] = await FindAgent(session) });
+
+    private static async Task Restore(ServiceSession session) => await Start(
+        session, "restore",
+        new() { ["agentId"] = await FindAgent(session), ["from"] = FromOf(session), ["backup"] = session.Values.Get(Backup) });
+
+    private static async Task Start(ServiceSession session, string kind, JsonObject body)
+    {
+        var copy = CopyName.ParseWhole(session.Values.Positional[0]);
+        var answer = await session.Send(HttpMethod.Post, copy.RouteOf(kind), body);
+        var started = answer.Read<VolumeOperationAnswer>();
+        if (!session.Values.Get(ServiceSession.Wait))
+        {
+            session.Print($"Started the {kind} {started.Id}. 'mesos volumes operations' shows how it goes.\n", answer.Text);
+            return;
+        }
+
+        ServiceSession.Report($"The {kind} goes on if you leave. 'mesos volumes cancel {started.Id}' ends it.");
+        var watch = new OperationWatch(session, started);
+        PrintOutcome(session, await watch.Success(), watch);
+    }
+
+    private static async Task ListBackups(ServiceSession session)
+    {
+        var copy = CopyName.Parse(session.Values.Positional[0]);
+        var readsRepository = session.Values.Get(Refresh) || session.Values.IsGiven(From);
+        var backups = readsRepository ? await ReadRepository(session, copy) : await ReadRemembered(session, copy);
+        var table = TerminalTable.Of(["COPY", "ID", "TIME"], backups.Select(one => new[] { one.Copy, one.Id, TimeOf(one.Time) }));
+        var json = System.Text.Json.JsonSerializer.Serialize(backups, ApiJson.Of<BackupAnswer[]>());
+        var none = readsRepository ? "The repository has none.\n" : "No backups are known. --refresh reads the repository.\n";
+        session.Print(backups is [] ? none : table.Render(), json);
+    }
+
+    private static async Task<BackupAnswer[]> ReadRemembered(ServiceSession session, CopyName copy)
+    {
+        var list = await session.Read<BackupList>($"volume-backups/{ServiceSession.RouteOf(copy.Service)}");
+        return [.. list.Backups.Where(one => copy.Number is null || one.Copy == $"{copy}")];
+    }
+
+    private static async Task<BackupAnswer[]> ReadRepository(ServiceSession session, CopyName copy)
+    {
+        if (copy.Number is null) throw new CliException($"the repository is read for one copy: name it, as in {copy}", ExitCodes.BadUsage);
+
+        var answer = await session.Send(HttpMethod.Post, copy.RouteOf("list"), new JsonObject { ["from"] = FromOf(session) });
+        var ended = await new OperationWatch(session, answer.Read<VolumeOperationAnswer>()).Success();
+        return ended.Backups ?? [];
+    }
+
+    private static async Task ListOperations(ServiceSession session)
+    {
+        var service = session.Values.Positional is [var name] ? CopyName.Parse(name).Service : null;
+        var answer = await session.Get("volume-operations" + (service is null ? "" : $"?service={Uri.EscapeDataString(service)}"));
+        var rows = answer.Read<VolumeOperationList>().Operations.Select(one =>
+            new[] { one.Id, one.Kind, one.Copy, one.State, TimeOf(one.RequestedAt), one.RequestedBy ?? "-", one.Describe() });
+        var table = TerminalTable.Of(["ID", "KIND", "COPY", "STATE", "STARTED", "BY", "DETAIL"], rows);
+        session.PrintList(table.Render(), answer, "operations");
+    }
+
+    private static async Task Cancel(ServiceSession session)
+    {
+        var answer = await session.Send(HttpMethod.Delete, $"volume-operations/{session.Name}");
+        var watch = new OperationWatch(session, answer.Read<VolumeOperationAnswer>());
+        PrintOutcome(session, await watch.Until(_ => false), watch);
+    }
+}

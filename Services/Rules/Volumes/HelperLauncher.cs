@@ -1,0 +1,110 @@
+using System.Net;
+using MesosOrleans.Protocol;
+
+namespace MesosOrleans.Services;
+
+/// <summary>Launches the next helper of an operation, if an offer suits it.</summary>
+internal sealed class HelperLauncher(VolumeContext context, OperationTable operations, TargetVolumes targets, string defaultUser)
+{
+    private readonly ServiceTable _table = context.Table;
+
+    public void TryLaunch(VolumeOperation operation, OfferPool pool)
+    {
+        if (HelperSides.Next(operation) is not { } side || !pool.IsFor(operation.Owner)) return;
+        if (_table.Find(operation.Request.ServiceId) is not { } service) return;
+
+        var copy = service.HolderOf(operation.Request.Number);
+        if (!IsPlaceFor(side, operation, copy, pool) || WaitsForCopy(operation, copy)) return;
+
+        var misfit = side == HelperSide.Target
+            ? TryTarget(operation, service, pool)
+            : TryBorrower(operation, service, side, pool);
+        if (misfit?.Describe() is { } text)
+        {
+            operations.Misfits[operation.Id] = $"{pool.Offer.Hostname} {(text.IsState ? "is" : "has")} {text.Words}";
+        }
+    }
+
+    private static bool IsPlaceFor(HelperSide side, VolumeOperation operation, CopyState? copy, OfferPool pool) => side switch
+    {
+        HelperSide.Source or HelperSide.Beside => pool.AgentId == (copy?.Task ?? operation.Source)?.AgentId,
+        HelperSide.Anywhere => copy?.Task.State != TaskState.Running || pool.AgentId == copy.Task.AgentId,
+        _ when operation.Target is { } target => pool.AgentId == target.Task.AgentId || TargetVolumes.AreIn(pool, target),
+        _ when operation.Request.AgentId is { } wanted => pool.AgentId == wanted,
+        _ => operation.Request.Kind != VolumeOperationKind.Move || pool.AgentId != copy?.Task.AgentId,
+    };
+
+    private static bool HasHooks(VolumeOperation operation) =>
+        operation is { Step: VolumeStep.Save, Request.Policy: { Before: not null } or { After: not null } };
+
+    /// <summary>Commands can run only in a copy that has started.</summary>
+    private static bool WaitsForCopy(VolumeOperation operation, CopyState? copy) =>
+        HasHooks(operation) && copy is { HasEnded: false, Task.State: not TaskState.Running };
+
+    /// <summary>A copy that has ended runs no commands, so it must stay stopped instead.</summary>
+    private static bool IsExclusive(VolumeOperation operation, CopyState copy) => operation.Step switch
+    {
+        VolumeStep.CopyFinal => true,
+        VolumeStep.Save => operation.Request.Policy!.StopsCopy || (HasHooks(operation) && copy.HasEnded) || operation.PausedAt is not null,
+        _ => operation.Request.StopsCopy,
+    };
+
+    private static TaskSetup SetupOfSource(VolumeOperation operation, CopyState copy, OfferPool pool)
+    {
+        var policy = operation.Request.Policy;
+        var task = copy.Task.Containers.FirstOrDefault()?.TaskId ?? copy.Task.Id;
+        var helper = new VolumeHelper
+        {
+            IsExclusive = IsExclusive(operation, copy),
+            Hooks = HasHooks(operation) && !IsExclusive(operation, copy) ? new(task, policy!.Before, policy.After) : null,
+            TokenHash = operation.Request.TokenHash,
+            Peer = operation.Helpers is [var receiver] ? new(receiver.Address, operation.Token!) : null,
+        };
+        return new() { Helper = helper, Mounts = HelperTasks.MountsOf(copy, pool.Offer.Resources) };
+    }
+
+    private static string AddressOf(Offer offer) => IPAddress.TryParse(offer.Ip, out var ip)
+        ? new IPEndPoint(ip, offer.Port).ToString()
+        : $"{offer.Hostname}:{offer.Port}";
+
+    private Misfit? TryBorrower(VolumeOperation operation, ServiceState service, HelperSide side, OfferPool pool)
+    {
+        var template = HelperTasks.TemplateOf(operation.Owner, operation.Request.Policy);
+        var needs = new WorkNeeds(template with { Constraints = service.Definition.Task.Constraints }, new Peers([]))
+        {
+            BelongsToAgent = true,
+            IsAgentChosen = side != HelperSide.Anywhere,
+        };
+        var room = Room.In(pool.Left, needs);
+        var misfit = FitRule.CheckAgent(needs, pool.Profile).Concat(FitRule.CheckRoom(template, room)).FirstOrDefault();
+        if (misfit is not null) return misfit;
+
+        var setup = side == HelperSide.Source
+            ? SetupOfSource(operation, service.HolderOf(operation.Request.Number)!, pool)
+            : new() { Helper = new() };
+
+        // The copy is stopped only now that its helper has room, and the helper's agent waits for the copy's end.
+        var paused = setup.Helper!.IsExclusive ? operation with { PausedAt = operation.PausedAt ?? _table.Now } : operation;
+        Launch(paused, side, pool, OfferMatcher.Pick(template, pool, room), setup);
+        return null;
+    }
+
+    private Misfit? TryTarget(VolumeOperation operation, ServiceState service, OfferPool pool)
+    {
+        var (misfit, target, placement) = targets.Reserve(operation, service, pool);
+        if (misfit is not null) return misfit;
+
+        var token = operation.Request.Kind == VolumeOperationKind.Move ? VolumeHelper.NewToken() : null;
+        var helper = new VolumeHelper { TokenHash = token is null ? operation.Request.TokenHash : VolumeHelper.HashOf(token) };
+        Launch(operation with { Target = target, Token = token }, HelperSide.Target, pool, placement!, new() { Helper = helper });
+        return null;
+    }
+
+    private void Launch(VolumeOperation operation, HelperSide side, OfferPool pool, Placement placement, TaskSetup setup)
+    {
+        var task = HelperTasks.Build(operation, _table.Services[operation.Request.ServiceId], side, placement, setup, defaultUser);
+        pool.Launch(task);
+        var helper = new HelperTask(task.TaskId.Value, pool.AgentId, pool.Offer.Hostname) { Address = AddressOf(pool.Offer) };
+        operations.Put(operation with { Helpers = operation.Helpers.Add(helper), Launches = operation.Launches + 1 });
+    }
+}

@@ -1,0 +1,95 @@
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// Reserves the new volumes of an operation under a new instance ID. It reserves the copy's room with them, so that the copy can start
+/// after the switch, and the helper runs in that room.
+/// </summary>
+internal sealed class TargetVolumes(VolumeContext context, VolumeMarks marks, GroupVolumes groups, string principal)
+{
+    public static bool AreIn(OfferPool pool, CopyRecord target) =>
+        pool.Left.Volumes.List.Any(volume => VolumeMatcher.OwnerOf(volume) == target.Task.InstanceId);
+
+    /// <summary>Returns what is in the way, or the volumes' record and the helper's resources.</summary>
+    public (Misfit? Misfit, CopyRecord? Target, Placement? Placement) Reserve(
+        VolumeOperation operation, ServiceState service, OfferPool pool)
+    {
+        var old = service.HolderOf(operation.Request.Number);
+        var sized = SizeOf(operation, service.Definition, isBesideOld: old?.Task.AgentId == pool.AgentId);
+        var needs = NeedsOf(operation, service, sized, old);
+        var markDisk = operation.Target is null ? VolumeMarks.FindDisk(pool, sized.Task.Role) : null;
+        var room = Room.In(markDisk is null ? pool.Left : pool.Left - Resources.Of(markDisk), needs);
+        var misfit = FindObjection(operation, sized, needs, pool) ?? FitRule.CheckRoom(sized.Task, room).FirstOrDefault();
+        if (operation.Target is null && markDisk is null) misfit ??= new Misfit.TooLittle("disk", Wanted: 1000, Held: 0);
+        if (misfit is not null) return (misfit, null, null);
+
+        var task = operation.Target?.Task ?? NewCopy(service.Definition, operation.Request.Number);
+        if (markDisk is not null) marks.Create(pool, markDisk, task, VolumeMarks.Filling);
+
+        var placement = VolumeMatcher.Reserve(sized, task.InstanceId, pool, room, principal);
+        var target = new CopyRecord
+        {
+            Task = task with { AgentId = pool.AgentId, Host = pool.Offer.Hostname, Attributes = pool.Place.Attributes },
+            AgentIp = pool.Offer.Ip,
+            AgentPort = pool.Offer.Port,
+            AgentSession = pool.Offer.SlaveEpoch.Number,
+            Resources = placement.Resources,
+            HasReachedAgent = operation.Target is not null,
+        };
+        return (null, target, placement with { Resources = ForHelper(placement.Resources, task, pool) });
+    }
+
+    /// <summary>Beside the old volumes, the copy will run in the room that those give up.</summary>
+    private static ServiceDefinition SizeOf(VolumeOperation operation, ServiceDefinition service, bool isBesideOld)
+    {
+        var helper = HelperTasks.TemplateOf(operation.Owner, operation.Request.Policy);
+        var task = isBesideOld ? service.Task with { Cpus = 0, Mem = 0, Disk = 0, Gpus = 0, Ports = [] } : service.Task;
+        return service with { Task = task with { Cpus = Math.Max(task.Cpus, helper.Cpus), Mem = Math.Max(task.Mem, helper.Mem) } };
+    }
+
+    private static WorkNeeds NeedsOf(VolumeOperation operation, ServiceState service, ServiceDefinition sized, CopyState? old)
+    {
+        if (operation.Target is { } target) return WorkNeeds.OfReturningCopy(sized, target.Task.InstanceId, mayCreateVolumes: false);
+
+        var others = service.Copies.Where(copy => copy != old && !copy.Record.IsWiped).Select(copy => copy.Place);
+        return WorkNeeds.OfNewCopy(sized, new Peers(others)) with { IsAgentChosen = sized.EveryAgent };
+    }
+
+    /// <summary>The helper holds the mark too, so that the mark is offered together with the volumes when the helper ends.</summary>
+    private static Resources ForHelper(Resources reserved, ServiceTask task, OfferPool pool)
+    {
+        var markId = VolumeMarks.IdOf(task.InstanceId, VolumeMarks.Filling);
+        var mark = pool.Left.Where(entry => entry.Disk?.Persistence?.Id == markId).Select(entry => entry.MountedAt(VolumeMarks.Filling));
+        return mark + reserved.Select(entry =>
+            entry.IsVolume ? entry.MountedAt(HelperTasks.PlaceOf(task.VolumeIds.IndexOf(entry.Disk!.Persistence!.Id))) : entry);
+    }
+
+    private Misfit? FindObjection(VolumeOperation operation, ServiceDefinition service, WorkNeeds needs, OfferPool pool)
+    {
+        var agent = pool.Profile with { IsLeaving = context.Agents.IsDrained(pool.AgentId, pool.Offer.Hostname) };
+        if (OfferMatcher.FindObjection(needs, pool, agent) is { } misfit) return misfit;
+        if (operation is not { Target: null, Request.AgentId: null }) return null;
+
+        // A shared volume follows one that it is mounted with, if that has left their old agent already.
+        var home = groups.HomeOf(service);
+        var mustFollow = home?.AgentId is { } id && (!GroupVolumes.IsHolder(service) || id != operation.Source?.AgentId);
+        return mustFollow ? FitRule.CheckHome(home, pool.AgentId) : null;
+    }
+
+    private ServiceTask NewCopy(ServiceDefinition service, int number)
+    {
+        var instance = InstanceIds.New(service.Id, number, context.Table.Turn);
+        return new()
+        {
+            InstanceId = instance,
+            Incarnation = 0,
+            Index = number,
+            ServiceId = service.Id,
+            AgentId = "",
+            Host = "",
+            Role = service.Task.Role,
+            VolumeIds = VolumeMatcher.VolumeIds(service, instance),
+        };
+    }
+}

@@ -1,0 +1,102 @@
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// A mark is an empty volume of 1 MB beside a copy's volumes. It says on their own agent that no copy may start on them, so it holds
+/// when the cluster is restored from a backup that knows nothing of the operation.
+/// </summary>
+internal sealed class VolumeMarks(VolumeContext context, string principal)
+{
+    /// <summary>Made before the new volumes, and destroyed after the switch.</summary>
+    public const string Filling = "filling";
+
+    /// <summary>Made for the old volumes once the new ones have lost their mark, so that one of the two can always be used.</summary>
+    public const string Replaced = "replaced";
+
+    private const long SizeMilli = 1000;
+
+    private readonly HashSet<CopyState> _switched = [.. context.Table.Copies.Values.Where(copy => copy.Record.HasOldMarks)];
+
+    /// <summary>The volumes that wait for an offer from their agent. An agent that is away is not waited for.</summary>
+    public IEnumerable<ServiceTask> Pending => Switched().Select(copy => copy.Task)
+        .Concat(OldOnes().Select(orphan => orphan.Task).Where(task => context.Agents.IsListed(task.AgentId)));
+
+    public static string IdOf(string instance, string mark) => $"{instance}#{mark}";
+
+    public static bool Is(Resource volume, string mark) =>
+        volume.Disk?.Persistence?.Id.EndsWith($"#{mark}", StringComparison.Ordinal) == true;
+
+    public static bool IsMark(Resource volume) => Is(volume, Filling) || Is(volume, Replaced);
+
+    /// <summary>The disk for a mark, or null if the offer has none.</summary>
+    public static Resource? FindDisk(OfferPool pool, string role) => pool.UsableBy(new()).List
+        .FirstOrDefault(entry => entry is { Name: "disk", Disk: null, Milli: >= SizeMilli } && IsOpenTo(entry, role))?.WithMilli(SizeMilli);
+
+    public void Create(OfferPool pool, Resource disk, ServiceTask owner, string mark)
+    {
+        var reserved = disk;
+        if (disk.Role == Resource.AnyRole)
+        {
+            reserved = disk.Reserve(VolumeMatcher.ReservationOf(owner.InstanceId, owner.Role, principal));
+            pool.Apply(OfferOperation.Reserve(Resources.Of(reserved)), Resources.Of(disk), Resources.Of(reserved));
+        }
+
+        var volume = reserved.AsVolume(IdOf(owner.InstanceId, mark), mark, principal);
+        pool.Apply(OfferOperation.Create(volume), Resources.Of(reserved), Resources.Of(volume));
+    }
+
+    public void Watch(CopyState switched) => _switched.Add(switched);
+
+    /// <summary>Call this before copies are launched, so that a mark goes before its volumes are written to.</summary>
+    public void Offer(OfferPool pool)
+    {
+        if (pool.Left.Volumes.IsEmpty) return;
+
+        foreach (var copy in Switched().Where(copy => Has(pool, copy.Task.VolumeIds[0])).ToList())
+        {
+            context.Table.Put(copy, copy.Record with { HasOldMarks = Has(pool, IdOf(copy.Task.InstanceId, Filling)) });
+            context.Table.Turn.Revive = true;
+        }
+
+        foreach (var mark in pool.Left.Volumes.List.Where(volume => Is(volume, Filling) && IsOfCopy(volume)))
+        {
+            VolumeReleases.GiveUp(Resources.Of(mark), VolumeMatcher.OwnerOf(mark)!, pool);
+        }
+
+        OldOnes().Where(orphan => Has(pool, orphan.Task.VolumeIds[0])).ToList().ForEach(orphan => Retire(orphan, pool));
+    }
+
+    private static bool IsOpenTo(Resource entry, string role) => entry.Role == Resource.AnyRole || entry.Role == role;
+
+    private static bool Has(OfferPool pool, string volumeId) =>
+        pool.Left.Volumes.List.Any(volume => volume.Disk!.Persistence!.Id == volumeId);
+
+    private bool IsOfCopy(Resource volume) =>
+        volume.Disk!.Persistence!.Principal == principal && context.Table.Copies.ContainsKey(VolumeMatcher.OwnerOf(volume)!);
+
+    private HashSet<CopyState> Switched()
+    {
+        _switched.RemoveWhere(copy => !copy.Record.HasOldMarks || context.Table.Copies.GetValueOrDefault(copy.Task.InstanceId) != copy);
+        return _switched;
+    }
+
+    private IEnumerable<CopyRecord> OldOnes() => context.Orphans.All.Where(orphan => orphan.HasOldMarks);
+
+    /// <summary>Frees the room of replaced volumes, which the new ones may need if they are on the same agent, and marks them.</summary>
+    private void Retire(CopyRecord orphan, OfferPool pool)
+    {
+        var task = orphan.Task;
+        var room = pool.Left.Where(entry => !entry.IsVolume && VolumeMatcher.ReservedFor(entry) == task.InstanceId);
+        VolumeReleases.GiveUp(room, task.InstanceId, pool);
+        if (Has(pool, IdOf(task.InstanceId, Replaced)))
+        {
+            context.Orphans.Put(orphan with { HasOldMarks = !room.IsEmpty });
+        }
+        else if (!Switched().Any(copy => copy.Service.Id == task.ServiceId) && FindDisk(pool, task.Role) is { } disk)
+        {
+            Create(pool, disk, task, Replaced);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+namespace MesosOrleans.Services;
+
+/// <summary>Checks users' requests for volume operations. Whoever may change a service may read and replace its data.</summary>
+internal sealed class VolumeRequests(VolumeContext context, OperationTable operations, OperationRules rules, IServiceAccess access)
+{
+    /// <summary>Keeps one user's lists and exports from filling the registry.</summary>
+    private const int MaxActivePerService = 100;
+
+    public VolumeResult Start(VolumeRequest request)
+    {
+        if (context.Table.Find(request.ServiceId) is not { } service || !access.Shows(request.Principal, service.Definition.Task))
+        {
+            return VolumeResult.Refused(ServiceRefusal.NotFound, $"Service '{request.ServiceId}' does not exist");
+        }
+
+        var copy = service.HolderOf(request.Number);
+        if (Denial(request.Principal, service, copy) is { } denial) return VolumeResult.Refused(ServiceRefusal.Forbidden, denial);
+        if (Validate(request, service, copy) is { } error) return VolumeResult.Refused(ServiceRefusal.Invalid, error);
+        if (FindObstacle(request) is { } obstacle) return VolumeResult.Refused(ServiceRefusal.Locked, obstacle);
+
+        if (request.FillsVolumes && !request.ReadsVolumes) CancelBackups(request);
+        var agent = service.Definition.EveryAgent && request.FillsVolumes ? copy!.Task.AgentId : request.AgentId;
+        return new(operations.Add(request with { AgentId = agent }, service.Definition.Task));
+    }
+
+    public VolumeResult Cancel(string id, string? principal)
+    {
+        if (operations.Find(id) is not { } operation || !access.Shows(principal, operation.Owner))
+        {
+            return VolumeResult.Refused(ServiceRefusal.NotFound, $"Volume operation '{id}' does not exist");
+        }
+
+        if (access.RefusalForStored(principal, operation.Owner, hasVolumes: true) is { } denial)
+        {
+            return VolumeResult.Refused(ServiceRefusal.Forbidden, denial);
+        }
+
+        if (operation.State == VolumeOperationState.Succeeded)
+        {
+            return VolumeResult.Refused(ServiceRefusal.Locked, $"Volume operation {id} has succeeded already");
+        }
+
+        if (operation.State == VolumeOperationState.Running)
+        {
+            rules.Abort(operation, VolumeOperationState.Cancelled, $"Cancelled by {principal ?? "a user"}.");
+        }
+
+        return new(operations.Find(id));
+    }
+
+    private static string? Validate(VolumeRequest request, ServiceState service, CopyState? copy)
+    {
+        var definition = service.Definition;
+        if (definition.Volumes.IsEmpty)
+        {
+            var holders = string.Join(", ", GroupVolumes.HoldersOf(Work.Of(definition)).Select(id => id[1..]));
+            return $"{service.Id} has no persistent volume" + (holders == "" ? "" : $" of its own: name the group's volume, {holders}");
+        }
+
+        if (definition.IsRecovered) return RecoveredDefinitions.Advice;
+        if (request.ReadsVolumes) return ValidateSource(request, definition, copy);
+
+        var isKnown = copy is not null || (!definition.EveryAgent && (request.Number == 0 || service.Numbers.Contains(request.Number)));
+        if (!isKnown && request.FillsVolumes) return $"{service.Id} has no copy {request.Number}: scale it first";
+
+        var isElsewhere = definition.EveryAgent && request.AgentId is { } agent && agent != copy?.Task.AgentId;
+        return isElsewhere ? $"{service.Id} runs on every agent, so a copy's new volume must be on the agent of its old one" : null;
+    }
+
+    private static string? ValidateSource(VolumeRequest request, ServiceDefinition definition, CopyState? copy)
+    {
+        if (copy is null or { HasNeverRun: true }) return $"{request.CopyName} has no volume with data: 'mesos volumes' lists them";
+        if (request.Kind != VolumeOperationKind.Export && copy.Record.IsSuperseded) return VolumeBook.DescribeSuperseded(copy);
+        if (request.Kind != VolumeOperationKind.Move) return null;
+        if (definition.EveryAgent) return $"{definition.Id} runs on every agent, so its copies cannot move";
+
+        return request.AgentId == copy.Task.AgentId ? $"{request.CopyName} is on {copy.Task.Host} already" : null;
+    }
+
+    /// <summary>The data belongs to the version that has written it, which may have another user than the newest.</summary>
+    private string? Denial(string? principal, ServiceState service, CopyState? copy)
+    {
+        var task = service.Definition.Task;
+        return access.RefusalForStored(principal, task, hasVolumes: true)
+            ?? access.RefusalForStored(principal, copy?.Definition.Task ?? task, hasVolumes: true)
+            ?? access.LaunchError(task);
+    }
+
+    private string? FindObstacle(VolumeRequest request)
+    {
+        if (context.Recovery.ExclusiveHold is { } hold) return $"Try again later, because {hold}";
+        if (operations.Active.Count(one => one.Request.ServiceId == request.ServiceId) >= MaxActivePerService)
+        {
+            return $"{request.ServiceId} has {MaxActivePerService} volume operations under way: wait for some to end";
+        }
+
+        var others = operations.ActiveOn(request.ServiceId, request.Number).Where(one => one.State == VolumeOperationState.Running);
+        if (others.FirstOrDefault(other => Conflicts(other.Request.Kind, request.Kind)) is not { } busy) return null;
+
+        var kind = OperationText.NameOf(busy.Request.Kind);
+        return $"The {kind} {busy.Id} of {request.CopyName} is under way: wait for it, or run 'mesos volumes cancel {busy.Id}'";
+
+        // Anything else queues behind a backup, which a schedule may have started just now.
+        static bool Conflicts(VolumeOperationKind active, VolumeOperationKind wanted) =>
+            active != VolumeOperationKind.List && wanted != VolumeOperationKind.List
+            && (active != VolumeOperationKind.Backup || wanted == VolumeOperationKind.Backup);
+    }
+
+    /// <summary>A backup may be waiting for the very machine whose loss is the reason for the restore.</summary>
+    private void CancelBackups(VolumeRequest request)
+    {
+        var backups = operations.ActiveOn(request.ServiceId, request.Number)
+            .Where(one => one is { Request.Kind: VolumeOperationKind.Backup, State: VolumeOperationState.Running });
+        foreach (var backup in backups.ToList())
+        {
+            rules.Abort(backup, VolumeOperationState.Cancelled, "The volume is being replaced.");
+        }
+    }
+}

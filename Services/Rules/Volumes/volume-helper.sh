@@ -1,0 +1,279 @@
+#!/usr/bin/env bash
+# Does one step of a volume operation. The scheduler runs it as a task of the service's user, with the volumes at .volumes/N.
+# The agent reports the file "result" after a success, and the end of standard error after a failure.
+set -euo pipefail
+export LC_ALL=C TMPDIR="$PWD" RESTIC_CACHE_DIR="$PWD/cache"
+
+sandbox="$PWD"
+staging=.mesos-staging
+
+fail() {
+    echo "$*" >&2
+    exit 1
+}
+
+need() { command -v "$1" > /dev/null || fail "$1 is not installed on this machine: run 'apt-get install $1' there"; }
+
+# Sets "volumes" to the directories with the data, and "names" to their container paths.
+find_volumes() {
+    local index name
+    volumes=() names=()
+    for ((index = 0; index < MESOS_VOLUME_COUNT; index++)); do
+        name="MESOS_VOLUME_$index"
+        volumes+=("$(realpath ".volumes/$index")")
+        names+=("${!name}")
+    done
+}
+
+# Opens descriptor 3 to the other side, which the agent confirms. connect SECONDS
+connect() {
+    local answer
+    exec 3<> "/dev/tcp/127.0.0.1/$MESOS_STREAM_PORT"
+    echo "$MESOS_STREAM_SECRET" >&3
+    read -r -t "$1" -u 3 answer || fail "the other side has not connected"
+    [ "$answer" = ok ] || fail "$answer"
+}
+
+# Moves the entries of a directory into a volume. lift DIRECTORY VOLUME
+lift() {
+    local entry mode
+    chmod u+rwx "$1"
+    while IFS= read -r -d '' entry; do
+        if [ -d "$entry" ] && [ ! -L "$entry" ] && [ ! -w "$entry" ]; then
+            mode="$(stat -c %a "$entry")"
+            chmod u+w "$entry"
+            mv -t "$2" -- "$entry"
+            chmod "$mode" "$2/${entry##*/}"
+        fi
+    done < <(find "$1" -mindepth 1 -maxdepth 1 -print0)
+    find "$1" -mindepth 1 -maxdepth 1 -exec mv -t "$2" -- {} +
+}
+
+remove_tree() {
+    chmod -R u+rwx "$1"
+    rm -rf "$1"
+}
+
+# A switch must not be followed by a power cut that loses the files.
+flush() { sync -f "${volumes[@]}"; }
+
+tar_options=(--numeric-owner --sparse --acls --xattrs --xattrs-include='*')
+
+export_archive() {
+    local index code=0 members=(-C "${volumes[0]}" --exclude=./lost+found .)
+    if [ "${#volumes[@]}" -gt 1 ]; then
+        mkdir archive
+        members=(-C archive --no-wildcards)
+        for index in "${!volumes[@]}"; do
+            ln -s "${volumes[index]}" "archive/${names[index]}"
+            members+=("--exclude=./${names[index]}/./lost+found" "./${names[index]}/.")
+        done
+    fi
+    connect 120
+    tar --create --format=posix "${tar_options[@]}" --file=- --anchored "${members[@]}" >&3 || code=$?
+    [ "$code" != 1 ] || fail "files have changed while they were read, so the archive may be inconsistent: export with --stop"
+    return "$code"
+}
+
+# GNU tar refuses names with "..", takes the slash off absolute ones, and makes links that lead outside only after all files.
+unpack() {
+    local last
+    last="$(tar --extract --preserve-permissions --no-overwrite-dir "${tar_options[@]}" --verbose --block-number --file=- -C "$1" <&3 \
+        | tail -n 1)"
+    [[ "$last" == *": ** Block of NULs **" ]] || fail "the archive is cut off"
+    [ "$(tr -d '\0' <&3 | wc -c)" = 0 ] || fail "more data follows the end of the archive"
+}
+
+import_archive() {
+    local index part
+    connect 120
+    if [ "${#volumes[@]}" = 1 ]; then
+        unpack "${volumes[0]}"
+        flush
+        return
+    fi
+
+    mkdir "${volumes[0]}/$staging"
+    unpack "${volumes[0]}/$staging"
+    for index in "${!volumes[@]}"; do
+        part="${volumes[0]}/$staging/${names[index]}"
+        { [ -d "$part" ] && [ ! -L "$part" ]; } || fail "the archive has no directory '${names[index]}' for that volume"
+        lift "$part" "${volumes[index]}"
+        rmdir "$part"
+    done
+    rmdir "${volumes[0]}/$staging" 2> /dev/null || fail "the archive has other entries at its top than the volumes ${names[*]}"
+    flush
+}
+
+open_repository() {
+    if ! restic cat config --no-lock > /dev/null 2> problem; then
+        [ "$MESOS_MAY_CREATE_REPOSITORY" = yes ] || fail "$(head -n 1 problem)"
+        restic init > /dev/null 2> init-problem || fail "$(head -n 1 problem)"
+    fi
+    # This removes only the locks of processes that have ended.
+    restic unlock
+}
+
+# One snapshot has all volumes, so that a restore cannot mix two times. Its tags say which of its paths is which volume.
+save() {
+    local index id code=0 options=(--host "$MESOS_BACKUP_NAME" --tag "volumes:${#volumes[@]}")
+    for index in "${!volumes[@]}"; do
+        options+=(--tag "volume$index:$(printf %s "${volumes[index]}" | base64 -w 0)" --exclude "$(pattern "${volumes[index]}")/lost+found")
+    done
+    restic backup "${options[@]}" -- "${volumes[@]}" > summary || code=$?
+    cat summary
+    id="$(sed -n 's/^snapshot \([0-9a-f]*\) saved$/\1/p' summary)"
+    # restic keeps a snapshot that lacks the files which it could not read.
+    if [ "$code" != 0 ]; then
+        [ -z "$id" ] || restic forget --quiet "$id"
+        exit "$code"
+    fi
+    echo "$id" > result
+}
+
+pattern() { printf %s "$1" | sed 's/[][*?\\]/\\&/g'; }
+
+# Prints the values of a field of restic's JSON, which is on standard input.
+field() { { grep -o "\"$1\":\"[^\"]*\"" || true; } | cut -d '"' -f 4; }
+
+list() {
+    restic snapshots --no-lock --json --host "$MESOS_BACKUP_NAME" > snapshots
+    paste -d ' ' <(field time < snapshots) <(field short_id < snapshots) | tail -n 200 > result
+}
+
+prune() {
+    local keep
+    read -r -a keep <<< "$MESOS_BACKUP_KEEP"
+    # Each volume has another path, so restic's own grouping would keep the backups of every former one for ever.
+    restic forget --host "$MESOS_BACKUP_NAME" --group-by host "${keep[@]}" --prune
+    list
+}
+
+restore() {
+    local index id path options=(--no-lock --verify)
+    restic snapshots --no-lock --json --host "$MESOS_BACKUP_NAME" "$MESOS_BACKUP_ID" > snapshot 2> problem || fail "$(head -n 1 problem)"
+    id="$(field short_id < snapshot)"
+    [ -n "$id" ] || fail "the repository has no backup '$MESOS_BACKUP_ID' of $MESOS_BACKUP_NAME"
+    [ "$(field hostname < snapshot)" = "$MESOS_BACKUP_NAME" ] || fail "backup $id is of $(field hostname < snapshot): name that with --from"
+    grep -q "\"volumes:${#volumes[@]}\"" snapshot || fail "backup $id does not have ${#volumes[@]} volumes, as this service has"
+    [[ "$(restic restore --help)" != *--sparse* ]] || options+=(--sparse)
+    for index in "${!volumes[@]}"; do
+        path="$(grep -o "\"volume$index:[^\"]*\"" snapshot | tr -d '"' | cut -d : -f 2 | base64 -d)"
+        restic restore "${options[@]}" --target "${volumes[index]}/$staging" --include "$(pattern "$path")" "$id"
+        # restic leaves out a directory that is empty.
+        [ ! -d "${volumes[index]}/$staging$path" ] || lift "${volumes[index]}/$staging$path" "${volumes[index]}"
+        [ ! -d "${volumes[index]}/$staging" ] || remove_tree "${volumes[index]}/$staging"
+    done
+    flush
+    echo "$id" > result
+}
+
+rsync_options=(--archive --hard-links --acls --xattrs --sparse --numeric-ids --modify-window=-1 --timeout=300 --exclude=/lost+found)
+whole_tree=(--delete --no-inc-recursive --info=progress2)
+changed_files=(--files-from=changed --from0 --ignore-times --force)
+
+# send VOLUME OPTION...
+send() { rsync "${rsync_options[@]}" "${@:2}" --rsh="bash $0 relay" "$1/" peer:. >> progress; }
+
+relay() {
+    connect 60
+    cat <&0 >&3 &
+    exec cat <&3
+}
+
+# The receiver asks its own rsync for the server's arguments, and takes none from the sender. receive VOLUME OPTION...
+receive() {
+    local words
+    rsync "${rsync_options[@]}" "${@:2}" --rsh="bash $0 note-arguments" "$1/" peer:. > /dev/null 2>&1 || true
+    mapfile -d '' words < arguments
+    # The sender starts only when the copy has ended, which may take its whole grace period.
+    connect 3600
+    (cd "$1" && exec "${words[@]}" <&3 >&3)
+}
+
+# Files change and vanish under the live pass, which rsync reports as 23 and 24.
+tolerate() {
+    local code=0
+    "$@" || code=$?
+    [ "$code" = 23 ] || [ "$code" = 24 ] || return "$code"
+}
+
+send_live() {
+    local volume
+    # After the flush, a write through a memory mapping changes the file's time again.
+    touch began
+    echo $(($(stat -c %Z began) - 1)) > result
+    flush
+    for volume in "${volumes[@]}"; do tolerate send "$volume" "${whole_tree[@]}"; done
+}
+
+receive_live() {
+    local volume
+    : > changed
+    for volume in "${volumes[@]}"; do tolerate receive "$volume" "${whole_tree[@]}"; done
+    flush
+}
+
+# A file can change and keep its size and time, so all files whose inode has changed since the live pass are compared again.
+send_final() {
+    local volume
+    for volume in "${volumes[@]}"; do
+        : > changed
+        [ -z "$MESOS_LAST_RESULT" ] || find_in "$volume" -type f -newerct "@$MESOS_LAST_RESULT" -printf '%P\0' > changed
+        send "$volume" "${changed_files[@]}"
+        send "$volume" "${whole_tree[@]}"
+    done
+    report_manifest
+}
+
+receive_final() {
+    local volume
+    : > changed
+    for volume in "${volumes[@]}"; do
+        receive "$volume" "${changed_files[@]}"
+        receive "$volume" "${whole_tree[@]}"
+    done
+    flush
+    report_manifest
+}
+
+# find_in VOLUME EXPRESSION...
+find_in() { (cd "$1" && find . -mindepth 1 -path ./lost+found -prune -o \( "${@:2}" \)); }
+
+# rsync has checked the content of each file that it has sent. The scheduler compares this digest of both sides' names and attributes.
+report_manifest() {
+    local volume owner=""
+    [ "$EUID" != 0 ] || owner="%U:%G"
+    for volume in "${volumes[@]}"; do
+        find_in "$volume" -type f -printf "%P %m $owner %s %n %Ts\0" -o -printf "%P %y %m $owner %l\0" | sort -z | tr '\0' '\n'
+    done > manifest
+    sha256sum < manifest | cut -d ' ' -f 1 > result
+}
+
+percent() {
+    local last
+    last="$({ tail -c 200 progress 2> /dev/null | grep -o '[0-9]*%' || true; } | tail -n 1)"
+    last="${last%\%}"
+    exit "${last:-0}"
+}
+
+case "$1" in
+    export | import)
+        find_volumes
+        "$1_archive"
+        ;;
+    prepare | save | prune | list | restore)
+        need restic
+        trap 'rm -rf "$RESTIC_CACHE_DIR"' EXIT
+        [ "$1" != save ] && [ "$1" != restore ] || find_volumes
+        "${1/prepare/open_repository}"
+        ;;
+    send-live | send-final | receive-live | receive-final)
+        need rsync
+        find_volumes
+        "${1/-/_}"
+        ;;
+    relay | percent) "$1" ;;
+    note-arguments) printf '%s\0' "${@:3}" > "$sandbox/arguments" ;;
+    *) fail "'$1' is no step of a volume operation" ;;
+esac

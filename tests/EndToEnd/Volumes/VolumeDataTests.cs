@@ -1,0 +1,244 @@
+using MesosOrleans.Tests.Support;
+using Xunit;
+using static MesosOrleans.Tests.EndToEnd.Volumes.VolumeCluster;
+
+namespace MesosOrleans.Tests.EndToEnd.Volumes;
+
+/// <summary>Export, import, backup, restore and move with the real tar, restic and rsync, as a member of a team.</summary>
+public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
+{
+    private const string Idle = "exec sleep 100000";
+
+    /// <summary>The files that copying tools get wrong.</summary>
+    private const string AwkwardFiles = """
+        mkdir -p tree/empty locked; echo text > tree/file; ln tree/file hard; ln -s /etc/passwd outside; ln -s tree/file inside
+        truncate -s 40M sparse; echo end >> sparse; mkfifo pipe; echo odd > "$(printf 'new\nline [*]')"; echo dash > ./-n
+        echo latin > "$(printf 'caf\351')"; echo kept > locked/file; chmod 555 locked; chmod 640 tree/file; touch -d 2001-02-03 tree/file
+        """;
+
+    private readonly VolumeCluster _cluster;
+
+    public VolumeDataTests(VolumeCluster cluster)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "tasks of other users need root");
+        _cluster = cluster;
+    }
+
+    private Operator Mesos => _cluster.Mesos;
+
+    [Theory]
+    [InlineData("ada", "user: daemon, role: shop,", "chown -R daemon: .")]
+    [InlineData("admin", "user: root, role: shop,", "chown -h 1234:5678 tree/file inside tree")]
+    public async Task Each_way_of_copying_keeps_owners_links_and_awkward_names(string user, string owner, string chown)
+    {
+        var name = $"all-{user}";
+        await Mesos.Run("service run -", user, Service(name, Idle, owner + _cluster.Backup(name, "stop: true")));
+        var first = await _cluster.Copy(name);
+        await _cluster.Shell($"cd '{first.Directory}'; {AwkwardFiles}\n{chown}");
+        var expected = await Describe(first.Directory);
+
+        await Mesos.Run($"volumes export {name}#0 > {name}.tar", user);
+        await Mesos.Run($"volumes backup {name}#0", user);
+        Assert.Contains("./tree/file", await _cluster.Shell($"tar tf {name}.tar"), StringComparison.Ordinal);
+
+        List<string> used = [first.Directory];
+        await Check($"move {name}#0 {OtherThan(first.Host)}", OtherThan(first.Host), isSparse: true);
+        await Check($"import {name}#0 {first.Host} < {name}.tar", first.Host, isSparse: true);
+        await Check($"restore {name}#0 {first.Host}", first.Host, isSparse: false);
+
+        // Every old volume stays, and is marked.
+        Assert.Equal(expected, await Describe(first.Directory));
+        await Eventually.Holds("the marks are made", () => used[..^1].TrueForAll(old => Directory.Exists(old.Replace("#0", "#replaced"))));
+
+        async Task Check(string command, string host, bool isSparse)
+        {
+            Assert.Contains("stays on", await Mesos.Run($"volumes {command}", user), StringComparison.Ordinal);
+            var copy = await _cluster.Copy(name);
+            Assert.Equal(host, copy.Host);
+            Assert.DoesNotContain(copy.Directory, used);
+            Assert.Equal(expected, await Describe(copy.Directory));
+            if (isSparse) Assert.InRange(int.Parse(await _cluster.Shell($"stat -c %b '{copy.Directory}/sparse'"), null), 1, 1000);
+            used.Add(copy.Directory);
+        }
+    }
+
+    [Fact]
+    public async Task A_bad_archive_changes_nothing_outside_and_leaves_the_copy_on_its_volume()
+    {
+        await Mesos.Run("service run -", input: Service("guarded", Idle, "user: root, role: shop,"));
+        var before = await _cluster.Copy("guarded");
+        var victim = $"{Mesos.Folder}/victim";
+        Mesos.Write("archives.py", $$"""
+            import io, tarfile
+            def write(name, *members):
+                with tarfile.open(name + ".tar", "w") as archive:
+                    for path, kind, link in members:
+                        member = tarfile.TarInfo(path)
+                        member.type, member.linkname, member.mode = kind, link, 0o777
+                        member.size = 4 if kind == tarfile.REGTYPE else 0
+                        archive.addfile(member, io.BytesIO(b"evil"))
+            file, symlink, hardlink, folder = tarfile.REGTYPE, tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.DIRTYPE
+            up = "../" * 20 + "{{victim[1..]}}"
+            write("dots", (up + "/file", file, ""))
+            write("absolute", ("{{victim}}/file", file, ""))
+            write("symlink", ("way", symlink, "{{victim}}"), ("way/file", file, ""))
+            write("chain", ("a", symlink, "b"), ("b", symlink, up), ("a/file", file, ""))
+            write("hardlink", ("same", hardlink, "{{victim}}/file"), ("same", file, ""))
+            write("mode", ("d", folder, ""), ("d", symlink, "{{victim}}"))
+            write("plain", ("one", file, ""), ("two", file, ""))
+            """);
+        await _cluster.Shell($"mkdir -m 700 {victim}; echo safe > {victim}/file; python3 archives.py; head -c 1024 plain.tar > cut.tar");
+        await _cluster.Shell("gzip -k plain.tar; cat plain.tar plain.tar > twice.tar; yes | head -c 20000 > text.tar");
+        var untouched = await Describe(victim) + await _cluster.Shell($"stat -c %a {victim}");
+
+        await Mesos.Refused("gzip -dc", "volumes import guarded#0 < plain.tar.gz");
+        await Mesos.Refused("0 bytes", "volumes import guarded#0 < /dev/null");
+        await Mesos.Refused("cut off", "volumes import guarded#0 < cut.tar");
+        await Mesos.Refused("more data follows", "volumes import guarded#0 < twice.tar");
+        await Mesos.Refused("does not look like a tar", "volumes import guarded#0 < text.tar");
+        await Mesos.Refused("'..'", "volumes import guarded#0 < dots.tar");
+        Assert.Equal(before, await _cluster.Copy("guarded"));
+        await Eventually.Holds(
+            "the half-filled volumes are gone", () => _cluster.VolumesOn(A, "guarded").Length + _cluster.VolumesOn(B, "guarded").Length == 1);
+
+        foreach (var archive in new[] { "absolute", "symlink", "chain", "hardlink", "mode" })
+        {
+            await Mesos.Try($"volumes import guarded#0 < {archive}.tar");
+            Assert.Equal(untouched, await Describe(victim) + await _cluster.Shell($"stat -c %a {victim}"));
+        }
+    }
+
+    [Fact]
+    public async Task Scheduled_backups_run_their_commands_keep_the_newest_and_fill_another_service()
+    {
+        const string Policy = "keep: {last: 2}, before: 'date +%N > data/dump', after: 'rm data/dump'";
+        await _cluster.Ada("service run -", Service("notes", Idle, _cluster.Backup("notes", Policy), "data log"));
+        var copy = await _cluster.Copy("notes");
+        await _cluster.Shell($"echo entry > '{(await _cluster.Copy("notes", 1)).Directory}/journal'");
+        await _cluster.Ada("volumes backup notes#0");
+        var oldest = (string)(await Mesos.Json("volumes backups notes", "ada"))[0]!["id"]!;
+
+        // A change of the backup replaces no copy.
+        await _cluster.Ada("service run -", Service("notes", Idle, _cluster.Backup("notes", $"{Policy}, cron: '* * * * * *'"), "data log"));
+        await Eventually.Holds(
+            "the oldest backup is removed", async () => !(await _cluster.Ada("volumes backups notes")).Contains(oldest, StringComparison.Ordinal));
+        await _cluster.Ada("service run -", Service("notes", Idle, _cluster.Backup("notes", Policy), "data log"));
+        Assert.Equal("the schedule", (string?)(await _cluster.Outcome("notes"))["requestedBy"]);
+        Assert.Equal(2, (await Mesos.Json("volumes backups notes#0 --refresh", "ada")).AsArray().Count);
+        Assert.Equal(copy, await _cluster.Copy("notes"));
+        Assert.Empty(Directory.GetFiles(copy.Directory));
+
+        await _cluster.Ada("service run -", Service("staging", Idle, "instances: 0,", "data log"));
+        await Mesos.Refused("has no backup", $"volumes restore staging#0 --from=notes#0 --backup={oldest}", "ada");
+        await _cluster.Ada("volumes restore staging#0 --from=notes#0");
+        await _cluster.Ada("service scale staging 1");
+        Assert.True(File.Exists($"{(await _cluster.Copy("staging")).Directory}/dump"));
+
+        // An archive of several volumes has a directory for each.
+        await _cluster.Ada("volumes export staging#0 --stop > staging.tar");
+        await _cluster.Ada("volumes import notes#0 < staging.tar");
+        Assert.Equal("entry\n", await File.ReadAllTextAsync($"{(await _cluster.Copy("notes", 1)).Directory}/journal"));
+        Assert.Equal(["dump"], Directory.GetFileSystemEntries((await _cluster.Copy("notes")).Directory).Select(Path.GetFileName));
+    }
+
+    [Fact]
+    public async Task A_backup_that_fails_is_a_problem_until_one_succeeds()
+    {
+        var policy = _cluster.Backup("frail", "before: 'test ! -e data/broken || { echo no dump >&2; exit 3; }', after: 'touch data/after'");
+        await _cluster.Ada("service run -", Service("frail", Idle, policy));
+        var volume = (await _cluster.Copy("frail")).Directory;
+
+        await _cluster.Shell($"touch '{volume}/broken'");
+        await Mesos.Refused("backup.before has failed: Command exited with status 3: no dump", "volumes backup frail#0", "ada");
+        Assert.True(File.Exists($"{volume}/after"));
+        Assert.Contains("the backup of frail#0 has failed", (await Mesos.Try("status", "ada")).Printed, StringComparison.Ordinal);
+
+        // restic would keep a snapshot without the file that it cannot read.
+        await _cluster.Shell($"cd '{volume}'; rm broken; echo private > unreadable; chmod 600 unreadable");
+        await Mesos.Refused("permission denied", "volumes backup frail#0", "ada");
+        Assert.Empty((await Mesos.Json("volumes backups frail#0 --refresh", "ada")).AsArray());
+
+        await _cluster.Shell($"rm '{volume}/unreadable' '{volume}/after'");
+        await _cluster.Ada("volumes backup frail#0");
+        Assert.DoesNotContain("frail", (await Mesos.Try("status", "ada")).Printed, StringComparison.Ordinal);
+        await Mesos.Refused("in use by", "secret remove backup-key", "ada");
+
+        // A file server that is not mounted must not get a new repository in its place.
+        Directory.Move($"{_cluster.Shared}/frail", $"{_cluster.Shared}/frail-away");
+        await Mesos.Refused("unable to open config file", "volumes backup frail#0", "ada");
+        Assert.False(Directory.Exists($"{_cluster.Shared}/frail"));
+        Assert.DoesNotContain("open sesame", Mesos.Transcript, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Another_team_can_neither_read_nor_replace_a_volume()
+    {
+        await _cluster.Ada("service run -", Service("mine", Idle, _cluster.Backup("mine", "stop: false")));
+        await _cluster.Ada("volumes backup mine#0");
+        await _cluster.Ada("volumes export mine#0 > mine.tar");
+        var operation = (string)(await _cluster.Outcome("mine"))["id"]!;
+        await Mesos.Run("service run -", "bob", Service("thief", Idle, "instances: 0,"));
+
+        string[] commands =
+            ["export mine#0 > stolen.tar", "import mine#0 < mine.tar", "backup mine#0", "backups mine", "restore mine#0", "move mine#0"];
+        foreach (var command in commands)
+        {
+            await Mesos.Refused("does not exist", $"volumes {command}", "bob");
+        }
+
+        await Mesos.Refused("does not exist", $"volumes cancel {operation}", "bob");
+        await Mesos.Refused("has no 'backup'", "volumes restore thief#0 --from=mine#0", "bob");
+        await Mesos.Refused("backup-key", "service run -", "bob", Service("thief", Idle, _cluster.Backup("mine", "stop: false")));
+        Assert.Empty((await Mesos.Json("volumes operations", "bob")).AsArray());
+        Assert.Matches(@"ada .*volume-operations/mine/0/export", await Mesos.Run("audit"));
+        Assert.Matches(@"bob .*volume-operations/mine/0/move", await Mesos.Run("audit"));
+    }
+
+    [Fact]
+    public async Task A_drain_moves_a_volume_that_has_opted_in_and_all_that_mounts_it()
+    {
+        const string Group = """
+            id: gallery
+            volumes: [{id: photos, size: 16, moveOnDrain: true}]
+            apps:
+              - {id: web, cpus: 0.1, mem: 32, portDefinitions: [], mounts: [{volume: photos, path: photos}],
+                 cmd: 'echo $HOST >> photos/hosts; exec sleep 100000'}
+            """;
+        await _cluster.Ada("service run -", Group);
+        var host = (await _cluster.Copy("gallery/photos.volume")).Host;
+        Assert.Matches(@"photos.volume +\S* *moves", await Mesos.Run($"drain {host} --dry_run"));
+
+        await Mesos.Run($"drain {host} --yes");
+        var moved = await _cluster.Copy("gallery/photos.volume");
+        await Mesos.Run($"undrain {host}");
+
+        Assert.Equal("a drain", (string?)(await _cluster.Outcome("gallery/photos.volume"))["requestedBy"]);
+        await Eventually.Holds("the web server has followed", () => File.ReadAllText($"{moved.Directory}/files/hosts").Contains(moved.Host));
+        Assert.Equal([host, OtherThan(host)], await File.ReadAllLinesAsync($"{moved.Directory}/files/hosts"));
+    }
+
+    [Fact]
+    public async Task A_move_sends_a_file_again_that_has_changed_under_the_same_size_and_time()
+    {
+        await _cluster.Ada("service run -", Service("sly", $"trap '{_cluster.WaitAt("stop")}; exit' TERM; sleep 100000 & wait",
+            "taskKillGracePeriodSeconds: 600,"));
+        var copy = await _cluster.Copy("sly");
+        await _cluster.Shell($"cd '{copy.Directory}'; echo old > file; echo x > gone; touch -d 2001-02-03 file; chown daemon: *");
+
+        _cluster.Hold("stop");
+        await _cluster.Ada("volumes move sly#0 --no-wait");
+        await _cluster.Reached("stop");
+        await Mesos.Refused("is under way", "volumes move sly#0", "ada");
+        await _cluster.Shell($"cd '{copy.Directory}'; echo new > file; touch -d 2001-02-03 file; rm gone");
+        _cluster.Release("stop");
+
+        Assert.Equal("succeeded", (string?)(await _cluster.Outcome("sly"))["state"]);
+        Assert.Equal(await Describe(copy.Directory), await Describe((await _cluster.Copy("sly")).Directory));
+    }
+
+    /// <summary>Each entry with its type, mode, owner and link, and each file with its time, its number of names and its content.</summary>
+    private Task<string> Describe(string directory) => _cluster.Shell($$"""
+        cd '{{directory}}'
+        { find . -mindepth 1 -printf '%p %y %m %U:%G %l\n' -type f -printf '%p %n %Ts\n' -exec sha256sum {} +; } | LC_ALL=C sort
+        """);
+}
