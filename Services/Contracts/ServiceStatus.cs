@@ -100,6 +100,10 @@ internal sealed record ServiceStatus
     /// <summary>One for each copy whose volumes should be backed up.</summary>
     [Id(16)]
     public ImmutableArray<BackupHealth> Backups { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>A drain moves the volumes that the service has or mounts, and its copies follow them.</summary>
+    [Id(17)]
+    public bool MovesWithVolumes { get; init; }
 }
 
 /// <summary>One copy of a service.</summary>

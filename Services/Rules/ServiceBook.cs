@@ -262,6 +262,7 @@ internal sealed class ServiceBook : IWorkload
             _health.Tend(copy);
         }
 
+        service.MovesWithVolumes = Setups.Volumes.MoveOnDrain(service.Definition);
         var isExclusive = service.Definition.Volumes.IsEmpty && DrainPolicy.StopsFirst(service.Definition);
         var hold = isExclusive ? _recovery.ExclusiveHold : _recovery.Hold;
         var result = hold is null ? ServiceReconciler.Reconcile(service, _agents, _table.Now) : new(_table.Now) { Wanted = service.Wanted };

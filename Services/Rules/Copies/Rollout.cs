@@ -101,7 +101,7 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
     {
         var isOutdated = copy.Task.ConfigVersion != target.ConfigVersion;
         var isChecked = copy.Definition is { HealthChecks.IsEmpty: false } or { ReadinessCheck: not null };
-        var isLeaving = !service.Definition.MovesOnDrain && agents.IsLeaving(copy.Task.AgentId, copy.Task.Host, target);
+        var isLeaving = !service.MovesWithVolumes && agents.IsLeaving(copy.Task.AgentId, copy.Task.Host, target);
         var trial = Math.Max(copy.Definition.Update.MinHealthySeconds, isChecked ? 0 : UncheckedSeconds);
         trial = isOutdated ? trial : Math.Max(trial, TrialAfterFailure());
         var isAvailable = copy.Record.HealthySince is { } since && (trial == 0 || result.IsDue(since + Seconds.Of(trial)));

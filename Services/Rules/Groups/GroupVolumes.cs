@@ -79,20 +79,12 @@ internal sealed class GroupVolumes(ServiceTable table, string defaultUser)
             IsFilledFromImage = mount.IsFilledFromImage,
         };
 
-    private bool MayMount(Work work, ServiceDefinition? holder) =>
-        holder is not null && IsHolder(holder) && work.HasSameRole(Work.Of(holder)) && work.HasSameUser(Work.Of(holder), defaultUser);
+    /// <summary>Whether a drain moves all the volumes that keep the service on its machine.</summary>
+    public bool MoveOnDrain(ServiceDefinition service) => service.MovesOnDrain || (service is { HasData: true, Volumes.IsEmpty: true }
+        && HoldersOf(Work.Of(service)).All(id => table.Find(id)?.Definition.MovesOnDrain == true));
 
-    private CopyState? CopyOf(Work work, GroupMount mount)
-    {
-        var id = HolderId(work.Group, mount.Volume);
-        return MayMount(work, table.Find(id)?.Definition) ? CopyOf(id) : null;
-    }
-
-    private CopyState? CopyOf(string holder) =>
-        table.Find(holder)?.Copies.Where(copy => copy is { HasVolumes: true, Record.IsWiped: false })
-            .Where(copy => !copy.Record.IsSuperseded).MaxBy(copy => (-copy.Number, copy.IsLive, copy.Task.StagedAt));
-
-    private IEnumerable<string> Companions(ServiceDefinition holder)
+    /// <summary>The holders whose volumes are mounted together with this one, directly or through others.</summary>
+    public IEnumerable<string> Companions(ServiceDefinition holder)
     {
         var users = table.WorkIn(ServiceIds.Parent(holder.Id)).Where(work => MayMount(work, holder));
         var sets = users.Select(work => HoldersOf(work).ToHashSet()).ToList();
@@ -105,6 +97,19 @@ internal sealed class GroupVolumes(ServiceTable table, string defaultUser)
 
         return found.Where(id => id != holder.Id).Order(StringComparer.Ordinal);
     }
+
+    private bool MayMount(Work work, ServiceDefinition? holder) =>
+        holder is not null && IsHolder(holder) && work.HasSameRole(Work.Of(holder)) && work.HasSameUser(Work.Of(holder), defaultUser);
+
+    private CopyState? CopyOf(Work work, GroupMount mount)
+    {
+        var id = HolderId(work.Group, mount.Volume);
+        return MayMount(work, table.Find(id)?.Definition) ? CopyOf(id) : null;
+    }
+
+    private CopyState? CopyOf(string holder) =>
+        table.Find(holder)?.Copies.Where(copy => copy is { HasVolumes: true, Record.IsWiped: false })
+            .Where(copy => !copy.Record.IsSuperseded).MaxBy(copy => (-copy.Number, copy.IsLive, copy.Task.StagedAt));
 
     private string? ValidateHolder(PlannedEdit edit, ChangePlan plan)
     {

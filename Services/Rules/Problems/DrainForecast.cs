@@ -30,7 +30,7 @@ internal static class DrainForecast
         var (effect, reason) = definition switch
         {
             { EveryAgent: true } => ("stops", "it runs on every agent"),
-            { MovesOnDrain: true } => ("moves", "its volume moves with it, if another machine has room, and it stops for a moment"),
+            _ when service.MovesWithVolumes => ("moves", "it stops for a moment and moves with its data, if another machine has room"),
             _ when stuck is null && !DrainPolicy.StopsFirst(definition) => ("moves", "a new copy starts elsewhere first"),
             _ when stuck is null && budget > 0 => (service.Wanted > budget ? "moves" : "stops", "a copy stops before it starts elsewhere"),
             _ when service.Failure is null && service.Wanted - staying <= budget => ("stops", stuck ?? "it has enough other copies"),

@@ -65,11 +65,11 @@ internal static class ProblemRules
             from copy in service.Tasks
             where (machine.CordonedAgents is [] ? machine.Agents : machine.CordonedAgents).Contains(copy.AgentId)
             select $"{service.Definition.Id[1..]}#{copy.Index} cannot leave: "
-                + (facts.WhyWaiting(service.Definition.Id) ?? ReasonOf(service.Definition));
+                + (facts.WhyWaiting(service.Definition.Id) ?? ReasonOf(service));
         return copies.FirstOrDefault();
 
-        static string ReasonOf(ServiceDefinition service) => service.MovesOnDrain
-            ? $"its volume has not moved yet; see 'mesos volumes operations {service.Id[1..]}'"
+        static string ReasonOf(ServiceStatus service) => service.MovesWithVolumes
+            ? "its volume has not moved yet; see 'mesos volumes operations'"
             : "too few other copies are ready";
     }
 

@@ -64,6 +64,8 @@ internal sealed class ServiceState(string id)
 
     public ServiceTask? LastUnhealthy { get; set; }
 
+    public bool MovesWithVolumes { get; set; }
+
     public BackupRecord? Backups { get; set; }
 
     public CopyNumbers Numbers => new(Record.NumberEnd ?? 0, Record.NumberGaps);
@@ -111,6 +113,7 @@ internal sealed class ServiceState(string id)
             Crashes = Crashes,
             LastUnhealthy = LastUnhealthy,
             Backups = BackupRules.HealthOf(this),
+            MovesWithVolumes = MovesWithVolumes,
         };
     }
 }

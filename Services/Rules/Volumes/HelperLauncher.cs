@@ -6,6 +6,9 @@ namespace MesosOrleans.Services;
 /// <summary>Launches the next helper of an operation, if an offer suits it.</summary>
 internal sealed class HelperLauncher(VolumeContext context, OperationTable operations, TargetVolumes targets, string defaultUser)
 {
+    /// <summary>How long the offers of other agents wait for one from the copy's own.</summary>
+    private static readonly TimeSpan HomeWait = TimeSpan.FromSeconds(2);
+
     private readonly ServiceTable _table = context.Table;
 
     public void TryLaunch(VolumeOperation operation, OfferPool pool)
@@ -15,6 +18,12 @@ internal sealed class HelperLauncher(VolumeContext context, OperationTable opera
 
         var copy = service.HolderOf(operation.Request.Number);
         if (!IsPlaceFor(side, operation, copy, pool) || WaitsForCopy(operation, copy)) return;
+
+        if (PrefersHome(operation, copy, pool) && _table.Now < operation.StepSince + HomeWait)
+        {
+            pool.KeptUntil ??= operation.StepSince + HomeWait;
+            return;
+        }
 
         var misfit = side == HelperSide.Target
             ? TryTarget(operation, service, pool)
@@ -33,6 +42,11 @@ internal sealed class HelperLauncher(VolumeContext context, OperationTable opera
         _ when operation.Request.AgentId is { } wanted => pool.AgentId == wanted,
         _ => operation.Request.Kind != VolumeOperationKind.Move || pool.AgentId != copy?.Task.AgentId,
     };
+
+    /// <summary>An import or a restore moves a copy only if it must, because its repository may be a directory of that machine.</summary>
+    private static bool PrefersHome(VolumeOperation operation, CopyState? copy, OfferPool pool) =>
+        operation is { Step: VolumeStep.Import or VolumeStep.Restore, Request.AgentId: null }
+        && copy is { Task.State: not TaskState.Unreachable } && copy.Task.AgentId != pool.AgentId;
 
     private static bool HasHooks(VolumeOperation operation) =>
         operation is { Step: VolumeStep.Save, Request.Policy: { Before: not null } or { After: not null } };

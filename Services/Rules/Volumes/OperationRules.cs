@@ -138,6 +138,11 @@ internal sealed class OperationRules(VolumeContext context, OperationTable opera
         && (status.Reason == TaskStatusReason.InvalidOffers
             || status is { IsReconciliation: true, State: TaskState.Lost } or { State: TaskState.Unreachable, SlaveId: null });
 
+    /// <summary>An agent that has just died still has offers, and a restore is often asked for at that very time.</summary>
+    private static bool CanGoElsewhere(VolumeOperation operation, HelperTask helper, TaskStatus status) =>
+        helper.State == TaskState.Staging && status.State == TaskState.Unreachable
+        && operation is { Helpers: [], Target.HasReachedAgent: false, Request.AgentId: null };
+
     private string? FindFailure(VolumeOperation operation)
     {
         var request = operation.Request;
@@ -183,7 +188,7 @@ internal sealed class OperationRules(VolumeContext context, OperationTable opera
     private void Lose(VolumeOperation operation, HelperTask helper, TaskStatus status)
     {
         var rest = operation with { Helpers = operation.Helpers.Remove(helper) };
-        if (NeverArrived(helper, status) && operation.Launches < MaxLaunches)
+        if ((NeverArrived(helper, status) || CanGoElsewhere(rest, helper, status)) && operation.Launches < MaxLaunches)
         {
             operations.Put(HelperSides.Next(rest) == HelperSide.Target ? DropTargetIfEmpty(rest) : rest);
             return;

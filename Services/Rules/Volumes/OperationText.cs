@@ -14,7 +14,7 @@ internal static class OperationText
         VolumeStep.Prune => "removing old backups",
         VolumeStep.List => "reading the repository",
         VolumeStep.Restore => "restoring the files",
-        VolumeStep.CopyLive => "copying while the service runs",
+        VolumeStep.CopyLive => "copying the volume in use",
         VolumeStep.CopyFinal => "copying the rest and verifying",
         VolumeStep.Switch => "switching to the new volume",
         _ => "queued",

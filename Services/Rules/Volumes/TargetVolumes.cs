@@ -6,7 +6,8 @@ namespace MesosOrleans.Services;
 /// Reserves the new volumes of an operation under a new instance ID. It reserves the copy's room with them, so that the copy can start
 /// after the switch, and the helper runs in that room.
 /// </summary>
-internal sealed class TargetVolumes(VolumeContext context, VolumeMarks marks, GroupVolumes groups, string principal)
+internal sealed class TargetVolumes(
+    VolumeContext context, OperationTable operations, VolumeMarks marks, GroupVolumes groups, string principal)
 {
     public static bool AreIn(OfferPool pool, CopyRecord target) =>
         pool.Left.Volumes.List.Any(volume => VolumeMatcher.OwnerOf(volume) == target.Task.InstanceId);
@@ -69,12 +70,26 @@ internal sealed class TargetVolumes(VolumeContext context, VolumeMarks marks, Gr
     {
         var agent = pool.Profile with { IsLeaving = context.Agents.IsDrained(pool.AgentId, pool.Offer.Hostname) };
         if (OfferMatcher.FindObjection(needs, pool, agent) is { } misfit) return misfit;
-        if (operation is not { Target: null, Request.AgentId: null }) return null;
 
-        // A shared volume follows one that it is mounted with, if that has left their old agent already.
-        var home = groups.HomeOf(service);
-        var mustFollow = home?.AgentId is { } id && (!GroupVolumes.IsHolder(service) || id != operation.Source?.AgentId);
-        return mustFollow ? FitRule.CheckHome(home, pool.AgentId) : null;
+        return operation is { Target: null, Request.AgentId: null } ? FitRule.CheckHome(HomeOf(operation, service), pool.AgentId) : null;
+    }
+
+    /// <summary>A shared volume follows one that it is mounted with, if that has left their old agent or is leaving it.</summary>
+    private VolumeHome? HomeOf(VolumeOperation operation, ServiceDefinition service)
+    {
+        if (!GroupVolumes.IsHolder(service)) return groups.HomeOf(service);
+
+        foreach (var id in groups.Companions(service))
+        {
+            var next = operations.ActiveOn(id, 0).Select(one => one.Target?.Task).FirstOrDefault(task => task is not null);
+            var place = next ?? context.Table.Find(id)?.HolderOf(0)?.Task;
+            if (place is not null && place.AgentId != operation.Source?.AgentId)
+            {
+                return new(place.AgentId, $"not the volume {id}, which is mounted together with this one");
+            }
+        }
+
+        return null;
     }
 
     private ServiceTask NewCopy(ServiceDefinition service, int number)

@@ -26,7 +26,7 @@ internal sealed class VolumeBook : IWorkload
         _backups = new(_table, _operations, stored);
         _rules = new(context, _operations, new VolumeSwitch(context, Marks), _backups);
         _drains = new(context, _operations, _rules);
-        var targets = new TargetVolumes(context, Marks, new GroupVolumes(_table, access.DefaultUser), principal);
+        var targets = new TargetVolumes(context, _operations, Marks, new GroupVolumes(_table, access.DefaultUser), principal);
         _launcher = new(context, _operations, targets, access.DefaultUser);
         Requests = new(context, _operations, _rules, access);
     }

@@ -168,7 +168,8 @@ restore() {
     echo "$id" > result
 }
 
-rsync_options=(--archive --hard-links --acls --xattrs --sparse --numeric-ids --modify-window=-1 --timeout=300 --exclude=/lost+found)
+rsync_options=(--archive --hard-links --acls --xattrs --sparse --numeric-ids --modify-window=-1 --timeout=300 --stderr=client
+    --exclude=/lost+found)
 whole_tree=(--delete --no-inc-recursive --info=progress2)
 changed_files=(--files-from=changed --from0 --ignore-times --force)
 
@@ -183,12 +184,16 @@ relay() {
 
 # The receiver asks its own rsync for the server's arguments, and takes none from the sender. receive VOLUME OPTION...
 receive() {
-    local words
+    local words code=0
     rsync "${rsync_options[@]}" "${@:2}" --rsh="bash $0 note-arguments" "$1/" peer:. > /dev/null 2>&1 || true
     mapfile -d '' words < arguments
     # The sender starts only when the copy has ended, which may take its whole grace period.
     connect 3600
-    (cd "$1" && exec "${words[@]}" <&3 >&3)
+    (cd "$1" && exec "${words[@]}" <&3 >&3) || code=$?
+    exec 3>&-
+    # The sender has both sides' errors, so its failure should be the one that the scheduler hears first.
+    [[ "$code" =~ ^(0|23|24)$ ]] || sleep 5
+    return "$code"
 }
 
 # Files change and vanish under the live pass, which rsync reports as 23 and 24.

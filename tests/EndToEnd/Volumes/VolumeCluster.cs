@@ -41,7 +41,13 @@ public sealed class VolumeCluster : IAsyncLifetime
         await Ada("secret set backup-key", "open sesame");
     }
 
-    public ValueTask DisposeAsync() => Mesos.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        // .NET cannot delete a file whose name is not UTF-8.
+        await using var mesos = Mesos;
+        await using var removal = TestShell.Start("LC_ALL=C find $1 -name 'caf?' -delete", Mesos.Folder);
+        await removal.Exit();
+    }
 
     public static string OtherThan(string host) => host == A ? B : A;
 

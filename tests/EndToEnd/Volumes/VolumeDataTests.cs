@@ -179,13 +179,13 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         var operation = (string)(await _cluster.Outcome("mine"))["id"]!;
         await Mesos.Run("service run -", "bob", Service("thief", Idle, "instances: 0,"));
 
-        string[] commands =
-            ["export mine#0 > stolen.tar", "import mine#0 < mine.tar", "backup mine#0", "backups mine", "restore mine#0", "move mine#0"];
-        foreach (var command in commands)
+        string[] changes = ["export mine#0 > stolen.tar", "import mine#0 < mine.tar", "backup mine#0", "restore mine#0", "move mine#0"];
+        foreach (var command in changes)
         {
-            await Mesos.Refused("does not exist", $"volumes {command}", "bob");
+            await Mesos.Refused("Not authorized", $"volumes {command}", "bob");
         }
 
+        await Mesos.Refused("does not exist", "volumes backups mine", "bob");
         await Mesos.Refused("does not exist", $"volumes cancel {operation}", "bob");
         await Mesos.Refused("has no 'backup'", "volumes restore thief#0 --from=mine#0", "bob");
         await Mesos.Refused("backup-key", "service run -", "bob", Service("thief", Idle, _cluster.Backup("mine", "stop: false")));
@@ -206,7 +206,9 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
             """;
         await _cluster.Ada("service run -", Group);
         var host = (await _cluster.Copy("gallery/photos.volume")).Host;
-        Assert.Matches(@"photos.volume +\S* *moves", await Mesos.Run($"drain {host} --dry_run"));
+        var preview = await Mesos.Run($"drain {host} --dry_run");
+        Assert.Matches("moves +gallery/photos.volume", preview);
+        Assert.Matches("moves +gallery/web", preview);
 
         await Mesos.Run($"drain {host} --yes");
         var moved = await _cluster.Copy("gallery/photos.volume");

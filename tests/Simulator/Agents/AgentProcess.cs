@@ -174,7 +174,13 @@ internal sealed class AgentProcess
         session.Facts = new SimulatedLine<AgentFact>(_cluster.World, Process, (batch, receipt) => Report(session, batch, receipt), _ => Broken(session));
         (_session, _openedAt) = (session, _cluster.World.Now);
         (_number, var isFirst) = AgentSessionRules.NextRegistration(_number, _isRecovered, _cluster.World.GetUtcNow());
-        var registration = _ledger.Registration(_info) with { Number = _number, IsFirst = isFirst, IsAfterReboot = _isAfterReboot };
+        var registration = _ledger.Registration(_info) with
+        {
+            Number = _number,
+            IsFirst = isFirst,
+            IsAfterReboot = _isAfterReboot,
+            PreparesTasks = true,
+        };
         registration = registration with { FirstNumber = _firstNumber ??= _number };
         var link = _links?.Current;
         _attached = link;

@@ -112,7 +112,7 @@ internal sealed class SimulatedAgentWork : IAgentWork
 
     public void NoticeEnd(SimulatedContainer container) => After(_cluster.World.Between(0.1, 20), () =>
     {
-        Step(effects => _machine.Ended(container.Run.Container, ContainerTermination.Of(container.Exit!), null, Now, effects));
+        Step(effects => _machine.Ended(container.Run.Container, ContainerTermination.Of(container.Exit!), container.Output, Now, effects));
         _pending?.Ended.Add(container.Run.Container);
     });
 

@@ -28,6 +28,9 @@ internal abstract class SimulatedContainer(SimulatedCluster cluster, SimulatedMa
     /// <summary>Null while the container runs.</summary>
     public TaskExit? Exit { get; private set; }
 
+    /// <summary>The result of a volume operation's helper.</summary>
+    public string? Output { get; set; }
+
     protected SimulatedCluster Cluster => cluster;
 
     protected SimulatedMachine Machine => machine;

@@ -58,6 +58,15 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     public AllocationOrders ReadOrders() => _orders;
 
+    public AllocationOrders Open(System.Collections.Immutable.ImmutableArray<string> agents)
+    {
+        if (_orders.Opened.SequenceEqual(agents)) return _orders;
+
+        _orders = _orders with { Opened = agents };
+        RefreshOrders();
+        return _orders;
+    }
+
     public bool IsReady => _pacing.IsReady;
 
     public UsageReport ReadUsage() => _allocator.MeasureUsage();

@@ -8,6 +8,8 @@ internal static class ClusterSimulationCommand
 {
     private static readonly Flag<bool> Large = Flag.Bool("large", false, "Simulates clusters of 2,000 agents and 40 frameworks.");
     private static readonly Flag<bool> Quota = Flag.Bool("quota", false, "Simulates small clusters with nested roles and quota.");
+    private static readonly Flag<bool> Volumes = Flag.Bool("volumes", false, "Simulates moves and restores of volumes under faults.");
+
     private static readonly Flag<bool> Services =
         Flag.Bool("services", false, "Simulates services, jobs and volumes under users' changes, maintenance and restores.");
 
@@ -17,7 +19,7 @@ internal static class ClusterSimulationCommand
         "mesos sim cluster",
         "Simulates a cluster with crashes, pauses, partitions, and delayed, lost or duplicated messages. On a violation, prints the "
         + "seed and the shortest trace found, and exits with 1.",
-        [SimulationCommand.Seeds, SimulationCommand.From, Large, Quota, Services, Links]);
+        [SimulationCommand.Seeds, SimulationCommand.From, Large, Quota, Services, Volumes, Links]);
 
     /// <param name="args">Flags.</param>
     /// <param name="machinery">The product as it is, or as tests have broken it.</param>
@@ -26,12 +28,13 @@ internal static class ClusterSimulationCommand
     {
         if (!ProgramFlags.Read(Flags, args, out var flags, out var exitCode))
             return exitCode;
-        if (new[] { Quota, Large, Services, Links }.Count(flags.Get) > 1)
-            return ProgramFlags.Refuse(Flags.Name, "give only one of --quota, --large, --services and --links");
+        if (new[] { Quota, Large, Services, Volumes, Links }.Count(flags.Get) > 1)
+            return ProgramFlags.Refuse(Flags.Name, "give only one of --quota, --large, --services, --volumes and --links");
 
         var (from, count) = (flags.Get(SimulationCommand.From), flags.Get(SimulationCommand.Seeds));
         Func<int, ClusterScenario> scenario = flags.Get(Quota) ? QuotaPlan.Scenario
             : flags.Get(Services) ? ServicePlan.Scenario
+            : flags.Get(Volumes) ? VolumePlan.Scenario
             : flags.Get(Links) ? ClusterScenario.Linked
             : flags.Get(Large) ? ClusterScenario.Large : MaintenancePlan.Mixed;
         var began = Stopwatch.GetTimestamp();

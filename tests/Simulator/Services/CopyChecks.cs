@@ -148,6 +148,7 @@ internal sealed class CopyChecks(SimulatedCluster cluster, SimulatedServices ser
             target = canaryBase with { Instances = target.Instances };
 
         var isOrdered = _killedByUser.Contains(copy.Id) || record.IsDeleted || facts.Draining.Contains(copy.Host)
+            || After(ServiceRecords.Operation, turn).Any(one => one is { PausedAt: not null, EndedAt: null })
             || turn.Writes.Values.OfType<Deployment>().SelectMany(one => one.Actions)
                 .Any(action => action.ServiceId == copy.ServiceId && action.Type == DeploymentActionType.Stop);
         var numbers = After(ServiceRecords.Copy, turn).Where(one => one.Task.ServiceId == copy.ServiceId).Select(one => one.Task.Index);

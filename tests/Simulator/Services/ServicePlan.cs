@@ -9,6 +9,9 @@ internal sealed record ServicePlan(bool HasStaticReservations, bool HasHungFrame
 {
     public const string Role = "a";
 
+    /// <summary>See <see cref="VolumePlan"/>.</summary>
+    public bool MovesVolumes { get; init; }
+
     private const int TroubledSeconds = 150;
 
     private static readonly ClusterStepKind[] Troubles =

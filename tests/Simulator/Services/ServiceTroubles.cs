@@ -76,6 +76,7 @@ internal sealed class ServiceTroubles(SimulatedCluster cluster, SimulatedService
             (services.Store.Records, services.Store.Writer) = (saved.ToDictionary(), null);
             services.Store.Records[(ServiceRecords.Restored.Name, "")] = "";
             services.Volumes.Restored();
+            services.Data.Restored();
         };
     }
 

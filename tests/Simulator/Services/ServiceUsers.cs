@@ -23,14 +23,17 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
     private static readonly ServiceHealthCheck HealthCheck =
         new() { Protocol = ProbeProtocol.Command, Command = "check", DelaySeconds = 0.2, IntervalSeconds = 20, GracePeriodSeconds = 10 };
 
+    private readonly VolumeUsers _volumeUsers = new(cluster, services);
     private int _releases;
+
+    private bool MovesVolumes => cluster.Scenario.Services!.MovesVolumes;
 
     public static int RetriesOf(string job) => Array.IndexOf(Jobs, job);
 
     public void CreateAll() => Ask((scheduler, turn) =>
     {
         var random = cluster.World.Random;
-        foreach (var id in Ids.Distinct().Where(_ => cluster.Chance(80)))
+        foreach (var id in MovesVolumes ? [Database] : Ids.Distinct().Where(_ => cluster.Chance(80)))
             Submit(scheduler, [new() { Id = id, Definition = Create(id, random) }], force: false);
         foreach (var id in Jobs.Where(_ => cluster.Chance(70)))
             ChangeJob(scheduler, id, random, turn);
@@ -38,6 +41,12 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
 
     public void Change(Random random) => Ask((scheduler, turn) =>
     {
+        if (MovesVolumes)
+        {
+            _volumeUsers.Change(scheduler, random);
+            return;
+        }
+
         var (view, requests) = (scheduler.Snapshot!.View(null), scheduler.Machine.Services.Requests);
         var copies = view.Services.SelectMany(service => service.Tasks.Concat(service.Reserved)).ToArray();
         switch (random.Next(16))
@@ -75,9 +84,11 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
         {
             if (service.Definition is { IsRecovered: true, Id: var id })
                 Submit(scheduler, [new() { Id = id, Definition = Create(id, cluster.World.Random) }], force: true);
-            foreach (var copy in service.Reserved.Where(services.Volumes.HasLostItsDisk))
+            foreach (var copy in service.Reserved.Where(copy => !MovesVolumes && services.Volumes.HasLostItsDisk(copy)))
                 Kill(scheduler, copy, scale: false, wipe: true);
         }
+
+        if (MovesVolumes) _volumeUsers.TidyUp(scheduler);
     });
 
     private static T Pick<T>(Random random, params T[] choices) => choices[random.Next(choices.Length)];
@@ -107,6 +118,7 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
             Ports = id == Web ? [new()] : [],
         },
         Volumes = id == Database ? [.. Volumes.Skip(cluster.Scenario.Seed % 2)] : [],
+        MovesOnDrain = MovesVolumes && cluster.Scenario.Seed % 4 > 0,
         HealthChecks = [HealthCheck],
         BackoffFactor = 2,
         MaxLaunchDelaySeconds = 20,

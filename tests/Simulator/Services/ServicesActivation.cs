@@ -158,7 +158,7 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
     }
 
     private void Survey(AgentQuery query, List<SlaveView> views) => Ask(
-        () => Cluster.Silos.Allocator().Answers(grain => (grain.IsReady, Orders: grain.ReadOrders(), Usage: grain.ReadUsage())),
+        () => Cluster.Silos.Allocator().Answers(grain => (grain.IsReady, Orders: grain.Open(query.Opened), Usage: grain.ReadUsage())),
         allocator =>
         {
             var usage = query.ReadsQuota ? allocator.Usage : null;

@@ -21,6 +21,7 @@ internal sealed class SimulatedServices : IServiceAccess
         (Volumes, Runs, Copies, _aftermath) = (new(cluster, this), new(cluster, this), new(cluster, this), new(cluster, this));
         _spread = new(cluster, this);
         Routes = new(cluster, this);
+        Data = new(cluster, this);
         cluster.World.After(TimeSpan.FromSeconds(1), KeepSchedulerActive);
         cluster.World.After(ServiceUsers.FirstChange, Users.CreateAll);
         if (cluster.Scenario.Services!.HasHungFramework)
@@ -40,6 +41,8 @@ internal sealed class SimulatedServices : IServiceAccess
     public ServiceTroubles Troubles { get; }
 
     public VolumeChecks Volumes { get; }
+
+    public DataChecks Data { get; }
 
     public RunChecks Runs { get; }
 
@@ -69,6 +72,7 @@ internal sealed class SimulatedServices : IServiceAccess
         if (Store.Writer != scheduler)
             return false;
         scheduler.WhenStored.ForEach(note => note());
+        Data.Storing(turn);
         Volumes.Storing(turn);
         Runs.Storing(turn);
         Copies.Storing(turn, scheduler);
@@ -80,7 +84,7 @@ internal sealed class SimulatedServices : IServiceAccess
     public string? Unsettled()
     {
         Users.TidyUp();
-        return _aftermath.Unsettled();
+        return Data.Unsettled() ?? _aftermath.Unsettled();
     }
 
     /// <summary>A scheduler whose silo was declared dead goes on for as long as it lives.</summary>

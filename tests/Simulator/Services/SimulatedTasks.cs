@@ -19,6 +19,17 @@ internal sealed class SimulatedTask(LaunchModel launch, TaskInfo info)
 
     public IEnumerable<string> Volumes => info.Resources.Volumes.List.Select(volume => volume.Disk!.Persistence!.Id);
 
+    /// <summary>The instance ID of the volumes that the task holds or borrows.</summary>
+    public string? Instance => Volumes.Concat((info.Setup?.Mounts ?? []).Select(one => one.VolumeId)).FirstOrDefault()?.Split('#')[0];
+
+    /// <summary>What the helper of a volume operation does. Null for any other task.</summary>
+    public string? HelperWork => info.Setup?.Helper is null ? null : Command.Split(' ')[^1];
+
+    public bool IsExclusive => info.Setup?.Helper?.IsExclusive == true;
+
+    /// <summary>The same for both helpers of a move.</summary>
+    public string? TokenHash => info.Setup?.Helper is { Peer: { } peer } ? VolumeHelper.HashOf(peer.Token) : info.Setup?.Helper?.TokenHash;
+
     public double Cpus => info.Resources.Cpus;
 
     /// <summary>In milliseconds. Two configurations can have the same command.</summary>
@@ -54,7 +65,9 @@ internal sealed class SimulatedTasks(SimulatedCluster cluster, SimulatedServices
         var task = new SimulatedTask(cluster.Model.Launch(framework, info.TaskId, info.SlaveId), info);
         cluster.Trace?.Invoke($"the scheduler sends {task.Launch}: '{task.Command}', number {task.Number}");
         All.Add(task);
-        return info with { Name = $"{task.Launch.Number}" };
+        // The simulated masters have no secrets for a helper.
+        var variables = info.Command!.Environment.RemoveAll(variable => variable.Secret is not null);
+        return info with { Name = $"{task.Launch.Number}", Command = info.Command with { Environment = variables } };
     }
 
     public void Start(LaunchModel launch, SimulatedMachine machine, SimulatedContainer container)
@@ -62,6 +75,13 @@ internal sealed class SimulatedTasks(SimulatedCluster cluster, SimulatedServices
         var task = All[launch.Number];
         task.Machine = machine;
         task.Container = container;
+        services.Data.Started(task);
+        if (task.HelperWork is not null)
+        {
+            container.Output = "digest";
+            return;
+        }
+
         services.Volumes.Started(task);
         services.Runs.Started(task);
         services.Copies.Started(task);

@@ -94,6 +94,9 @@ internal sealed class VolumeChecks(SimulatedCluster cluster, SimulatedServices s
                 _condemned[volume] = Wipe;
         }
 
+        // Rule 11 covers the volumes that take the place of others.
+        if (cluster.Scenario.Services!.MovesVolumes) return;
+
         foreach (var (old, first) in _used.Where(pair => pair.Value.Service == copy.ServiceId && pair.Value.Number == $"{copy.Index}"))
         {
             if (!IsPrecious(old) || _rivals.Contains(old) || MachineOf(old) is not { } machine)

@@ -1,0 +1,54 @@
+using MesosOrleans.Bench.Simulation.Cluster;
+using MesosOrleans.Services;
+using Xunit;
+
+namespace MesosOrleans.Tests.Simulation;
+
+/// <summary>Moves and restores volumes while sources, targets and silos fail, and checks that the simulator finds a planted fault.</summary>
+public sealed class VolumeSimulationTests
+{
+    private static readonly Dictionary<string, (string Finding, ClusterMachinery Machinery)> Planted = new()
+    {
+        ["a failover forgets that the copy must stay stopped"] = ("lacks what", new()
+        {
+            ServiceRecord = record => record is VolumeOperation { Step: VolumeStep.CopyFinal } move ? move with { PausedAt = null } : record,
+        }),
+        ["a failover skips to the switch"] = ("half-filled", new()
+        {
+            ServiceRecord = record => record is VolumeOperation { Target: not null, EndedAt: null } operation
+                ? operation with { Steps = [VolumeStep.Switch], PausedAt = operation.RequestedAt }
+                : record,
+        }),
+        ["a restored cluster does not see the marks"] = ("rule 11", new()
+        {
+            AgentFacts = facts => facts with
+            {
+                Inspected = [.. facts.Inspected.Select(agent => agent with { Total = agent.Total.Where(one => !VolumeMarks.IsMark(one)) })],
+            },
+        }),
+    };
+
+    public static TheoryData<string> Faults => [.. Planted.Keys];
+
+    [Fact]
+    public void A_copy_always_has_one_whole_volume() => Search(1, 200);
+
+    [Fact, Trait("Category", "Long")]
+    public void A_copy_always_has_one_whole_volume_under_more_seeds() => Search(201, 2_000);
+
+    [Theory, MemberData(nameof(Faults))]
+    public void A_planted_fault_is_found(string fault)
+    {
+        var (finding, machinery) = Planted[fault];
+        var seed = Enumerable.Range(1, 1_000).FirstOrDefault(seed =>
+            ClusterSimulation.Run(VolumePlan.Scenario(seed), machinery).Violation?.Contains(finding, StringComparison.Ordinal) == true);
+        Assert.True(seed > 0, $"no seed reported '{finding}'");
+        Assert.Null(ClusterSimulation.Run(VolumePlan.Scenario(seed), new()).Violation);
+    }
+
+    private static void Search(int from, int count)
+    {
+        var failed = ClusterSimulationCommand.Search(from, count, VolumePlan.Scenario, new(), out _);
+        Assert.True(failed is null, failed is null ? "" : ClusterSimulationCommand.Report(failed, new()));
+    }
+}

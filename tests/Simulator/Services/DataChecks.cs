@@ -1,0 +1,119 @@
+using MesosOrleans.Services;
+
+namespace MesosOrleans.Bench.Simulation.Cluster;
+
+/// <summary>
+/// Rule 11: a copy starts only on a whole volume that has its last write. This class also plays the helper tasks, and each start of a copy
+/// counts as a write.
+/// </summary>
+internal sealed class DataChecks(SimulatedCluster cluster, SimulatedServices services)
+{
+    private const int FullDiskPercent = 10;
+
+    /// <summary>By instance ID: the task that has written last, or null for volumes that are not filled yet.</summary>
+    private readonly Dictionary<string, string?> _content = [];
+
+    /// <summary>The old instance of each new one, until a copy starts on the new one.</summary>
+    private readonly Dictionary<string, (string Old, bool IsMove)> _origins = [];
+
+    /// <summary>The successor of each instance, once a copy has started on that.</summary>
+    private readonly Dictionary<string, string> _successors = [];
+
+    private bool _wasRestored;
+
+    public void Restored() => _wasRestored = true;
+
+    /// <summary>The copy's volumes are marked as replaced, and the newer ones are gone with their disk.</summary>
+    public bool IsDeadEnd(ServiceTask copy) =>
+        HasMark(copy.InstanceId, VolumeMarks.Replaced) && _origins.Keys.Concat(_successors.Values).Any(one => MachineOf(one) is null);
+
+    public void Storing(Turn turn)
+    {
+        foreach (var operation in turn.Writes.Values.OfType<VolumeOperation>())
+        {
+            cluster.Trace?.Invoke($"operation {operation.Id} is {operation.State} at {operation.Step}: {operation.Message}");
+            if (operation.Target?.Task.InstanceId is { } target && _content.TryAdd(target, null) && operation.Source is { } source)
+                _origins[target] = (source.InstanceId, operation.Request.Kind == VolumeOperationKind.Move);
+        }
+    }
+
+    public void Started(SimulatedTask task)
+    {
+        if (task.HelperWork is { } work)
+        {
+            Play(task, work);
+        }
+        else if (task.Instance is { } instance)
+        {
+            Check(task, instance);
+            _content[instance] = task.Id;
+        }
+    }
+
+    public string? Unsettled()
+    {
+        if (services.Store.Records.Values.OfType<VolumeOperation>().FirstOrDefault(one => one.EndedAt is null) is { } active)
+            return $"rule 11: operation {active.Id} does not end: {services.Scheduler?.Machine?.Volumes.Find(active.Id)?.WaitReason}";
+
+        // A restore makes the scheduler forget what it had to tidy up.
+        if (_wasRestored) return null;
+
+        if (_content.Keys.FirstOrDefault(instance => HasMark(instance, VolumeMarks.Filling)) is { } half)
+            return $"rule 11: {half} keeps the mark of an operation that has ended";
+
+        var unmarked = _successors.Keys.FirstOrDefault(old => MachineOf(old) is not null && !HasMark(old, VolumeMarks.Replaced));
+        return unmarked is null ? null : $"rule 11: {unmarked} was replaced, and has no mark";
+    }
+
+    private SimulatedMachine? MachineOf(string instance) => services.Volumes.MachineOf(VolumeMatcher.VolumeId(instance, 0));
+
+    private bool HasMark(string instance, string mark) => services.Volumes.MachineOf(VolumeMarks.IdOf(instance, mark)) is not null;
+
+    private bool IsInUse(string? instance) => services.Tasks.Running.Any(task => task.HelperWork is null && task.Instance == instance);
+
+    private void Check(SimulatedTask task, string instance)
+    {
+        if (_content.TryGetValue(instance, out var content) && content is null)
+            cluster.Model.Violate("rule 11", $"{task.Id} starts on a half-filled volume");
+
+        // Without its mark, an old volume that a restored cluster finds first cannot be told from a good one.
+        var couldKnow = !_wasRestored || HasMark(instance, VolumeMarks.Replaced);
+        if (_successors.ContainsKey(instance) && couldKnow && !task.WasGivenUp)
+            cluster.Model.Violate("rule 11", $"{task.Id} starts on a stale volume");
+
+        if (!_origins.Remove(instance, out var origin)) return;
+
+        _successors[origin.Old] = instance;
+        if (origin.IsMove && content != _content.GetValueOrDefault(origin.Old, "") && !_wasRestored)
+            cluster.Model.Violate("rule 11", $"{task.Id} lacks what {_content[origin.Old]} has written");
+    }
+
+    private void Play(SimulatedTask task, string work)
+    {
+        if (work.StartsWith("receive", StringComparison.Ordinal)) return;
+
+        // The agent holds an exclusive helper back until the copy has ended.
+        if (task.IsExclusive && IsInUse(task.Instance) && task.Launch.Runs)
+        {
+            cluster.World.After(TimeSpan.FromMilliseconds(50), () => Play(task, work));
+            return;
+        }
+
+        var read = _content.GetValueOrDefault(task.Instance ?? "", "");
+        cluster.World.After(cluster.World.Between(10, 3_000), () => Finish(task, work, read));
+    }
+
+    private void Finish(SimulatedTask task, string work, string? read)
+    {
+        if (!task.Launch.Runs) return;
+
+        var receiver = services.Tasks.Running.FirstOrDefault(one => one != task && one.TokenHash is { } hash && hash == task.TokenHash);
+        var hasPeer = receiver is not null || !work.StartsWith("send", StringComparison.Ordinal);
+        var isSuccess = hasPeer && !cluster.Chance(FullDiskPercent);
+        if (isSuccess && work == "restore") _content[task.Instance!] = "a backup";
+        if (isSuccess && work == "send-final") _content[receiver!.Instance!] = read;
+
+        receiver?.End(isSuccess);
+        task.End(isSuccess);
+    }
+}
