@@ -38,6 +38,7 @@ internal static class BenchCommand
             ["isolation"] = (BenchFlags.Isolation, IsolationBench.Run),
             ["exec"] = (ExecBench.Set, ExecBench.Run),
             ["rotation"] = (RotationBench.Set, RotationBench.Run),
+            ["move"] = (MoveBench.Set, MoveBench.Run),
             ["idle"] = (BenchFlags.Idle, IdleBench.Run),
             ["all"] = (BenchFlags.All, AllBenches.Run),
             ["launches"] = (BenchFlags.Launches, LaunchesBench.Run),

@@ -4,14 +4,15 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Simulation;
 
-/// <summary>Moves and restores volumes while sources, targets and silos fail, and checks that the simulator finds a planted fault.</summary>
+/// <summary>Moves and restores volumes while agents and silos fail, and checks that the simulator finds a planted fault.</summary>
 public sealed class VolumeSimulationTests
 {
     private static readonly Dictionary<string, (string Finding, ClusterMachinery Machinery)> Planted = new()
     {
         ["a failover forgets that the copy must stay stopped"] = ("lacks what", new()
         {
-            ServiceRecord = record => record is VolumeOperation { Step: VolumeStep.CopyFinal } move ? move with { PausedAt = null } : record,
+            ServiceRecord = record =>
+                record is VolumeOperation { Step: VolumeStep.CopyFinal } move ? move with { PausedAt = null } : record,
         }),
         ["a failover skips to the switch"] = ("half-filled", new()
         {
@@ -35,6 +36,9 @@ public sealed class VolumeSimulationTests
 
     [Fact, Trait("Category", "Long")]
     public void A_copy_always_has_one_whole_volume_under_more_seeds() => Search(201, 2_000);
+
+    [Fact]
+    public void A_full_disk_makes_no_volume_without_its_mark() => Search(471, 1);
 
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)

@@ -121,7 +121,9 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
         await shop.Expect(200, "PUT secrets/orders-key?role=shop", "{'value':'AQID'}");
         await teams.Api("ops").Deploy("PUT apps/orders/db", TeamCluster.Work("shop",
             $"'secrets':{{'k':{{'source':'orders-key'}}}},'portDefinitions':[{{}}],'publish':[{{'port':{FreePorts.Next()}}}],"
+            + "'backup':{'repository':'/nonexistent/<b>','passwordSecret':'orders-key','stop':false},"
             + "'container':{'volumes':[{'containerPath':'data','persistent':{'size':8}}]}"), 201);
+        await shop.Expect(201, "POST volume-operations/orders/db/0/move");
         await shop.Expect(201, "POST pods", $$$"""
             {"id":"orders/pod","role":"shop","user":"{{{TeamCluster.ShopUser}}}","containers":[
                 {"name":"a","resources":{"cpus":0.1,"mem":32},"exec":{"command":{"shell":"exec sleep 999"} } }]}
@@ -131,6 +133,7 @@ public sealed class DailyWorkPageTests(WatchedCluster watched)
         [
             ("groups/orders", "orders/report", "There is no group"), ("secrets", "orders-key", "No secrets yet"),
             ("volumes", "orders/db#0: data", "No persistent volumes"), ("addresses", "tcp://", "No service publishes"),
+            ("volumes", "move of orders/db#0", "No persistent volumes"), ("volumes", "None yet", "No persistent volumes"),
             ("services/orders", "is a group", "There is no service"), ("services/orders/pod", "Container", "There is no service"),
             ("services/orders/pod?view=versions", "(current)", "There is no service"),
             ("services/orders/pod?view=deployments", "Start orders/pod", "There is no service"),

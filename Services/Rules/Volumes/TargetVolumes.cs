@@ -1,3 +1,4 @@
+using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
@@ -26,9 +27,11 @@ internal sealed class TargetVolumes(
         if (misfit is not null) return (misfit, null, null);
 
         var task = operation.Target?.Task ?? NewCopy(service.Definition, operation.Request.Number);
+        var firstOperation = pool.Operations.Count;
         if (markDisk is not null) marks.Create(pool, markDisk, task, VolumeMarks.Filling);
 
         var placement = VolumeMatcher.Reserve(sized, task.InstanceId, pool, room, principal);
+        JoinCreations(pool.Operations, firstOperation);
         var target = new CopyRecord
         {
             Task = task with { AgentId = pool.AgentId, Host = pool.Offer.Hostname, Attributes = pool.Place.Attributes },
@@ -39,6 +42,17 @@ internal sealed class TargetVolumes(
             HasReachedAgent = operation.Target is not null,
         };
         return (null, target, placement with { Resources = ForHelper(placement.Resources, task, pool) });
+    }
+
+    /// <summary>Each operation can fail alone, and an empty volume without its mark would pass for a good one.</summary>
+    private static void JoinCreations(List<OfferOperation> all, int first)
+    {
+        var own = all[first..].ToLookup(operation => operation.Type == OperationType.Create);
+        if (!own[true].Any()) return;
+
+        all.RemoveRange(first, all.Count - first);
+        all.AddRange(own[false]);
+        all.Add(OfferOperation.Create(Resources.Of([.. own[true].SelectMany(operation => operation.Resources.List)])));
     }
 
     /// <summary>Beside the old volumes, the copy will run in the room that those give up.</summary>

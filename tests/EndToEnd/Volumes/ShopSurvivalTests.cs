@@ -22,7 +22,8 @@ public sealed class ShopSurvivalTests
         var backup = $"backup: {{repository: {cluster.Shared}/shop, passwordSecret: backup-key, cron: 0 3 1 1 *, stop: true}}";
         await cluster.Mesos.Run($"publish allow shop --ports={port}");
         await cluster.Ada("secret set shop-password", "swordfish");
-        await cluster.Ada($"service run - --var PORT={port} --var COPIES=1", ShopTests.Shop.Replace("- id: db\n", $"- id: db\n    {backup}\n"));
+        var shop = ShopTests.Shop.Replace("- id: db\n", $"- id: db\n    {backup}\n", StringComparison.Ordinal);
+        await cluster.Ada($"service run - --var PORT={port} --var COPIES=1", shop);
 
         using var http = new HttpClient { BaseAddress = new($"http://{A}:{port}"), Timeout = TimeSpan.FromSeconds(10) };
         using var stop = new CancellationTokenSource();

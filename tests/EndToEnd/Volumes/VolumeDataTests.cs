@@ -98,8 +98,8 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         await Mesos.Refused("does not look like a tar", "volumes import guarded#0 < text.tar");
         await Mesos.Refused("'..'", "volumes import guarded#0 < dots.tar");
         Assert.Equal(before, await _cluster.Copy("guarded"));
-        await Eventually.Holds(
-            "the half-filled volumes are gone", () => _cluster.VolumesOn(A, "guarded").Length + _cluster.VolumesOn(B, "guarded").Length == 1);
+        await Eventually.Holds("the half-filled volumes are gone", () =>
+            _cluster.VolumesOn(A, "guarded").Length + _cluster.VolumesOn(B, "guarded").Length == 1);
 
         foreach (var archive in new[] { "absolute", "symlink", "chain", "hardlink", "mode" })
         {
@@ -120,8 +120,8 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
 
         // A change of the backup replaces no copy.
         await _cluster.Ada("service run -", Service("notes", Idle, _cluster.Backup("notes", $"{Policy}, cron: '* * * * * *'"), "data log"));
-        await Eventually.Holds(
-            "the oldest backup is removed", async () => !(await _cluster.Ada("volumes backups notes")).Contains(oldest, StringComparison.Ordinal));
+        await Eventually.Holds("the oldest backup is removed", async () =>
+            !(await _cluster.Ada("volumes backups notes")).Contains(oldest, StringComparison.Ordinal));
         await _cluster.Ada("service run -", Service("notes", Idle, _cluster.Backup("notes", Policy), "data log"));
         Assert.Equal("the schedule", (string?)(await _cluster.Outcome("notes"))["requestedBy"]);
         Assert.Equal(2, (await Mesos.Json("volumes backups notes#0 --refresh", "ada")).AsArray().Count);
@@ -144,7 +144,8 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
     [Fact]
     public async Task A_backup_that_fails_is_a_problem_until_one_succeeds()
     {
-        var policy = _cluster.Backup("frail", "before: 'test ! -e data/broken || { echo no dump >&2; exit 3; }', after: 'touch data/after'");
+        const string Commands = "before: 'test ! -e data/broken || { echo no dump >&2; exit 3; }', after: 'touch data/after'";
+        var policy = _cluster.Backup("frail", Commands);
         await _cluster.Ada("service run -", Service("frail", Idle, policy));
         var volume = (await _cluster.Copy("frail")).Directory;
 
@@ -215,7 +216,8 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         await Mesos.Run($"undrain {host}");
 
         Assert.Equal("a drain", (string?)(await _cluster.Outcome("gallery/photos.volume"))["requestedBy"]);
-        await Eventually.Holds("the web server has followed", () => File.ReadAllText($"{moved.Directory}/files/hosts").Contains(moved.Host));
+        await Eventually.Holds("the web server has followed", () =>
+            File.ReadAllText($"{moved.Directory}/files/hosts").Contains(moved.Host));
         Assert.Equal([host, OtherThan(host)], await File.ReadAllLinesAsync($"{moved.Directory}/files/hosts"));
     }
 

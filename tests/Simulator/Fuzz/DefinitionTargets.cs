@@ -65,7 +65,9 @@ internal static class DefinitionTargets
         """;
 
     private const string Group = """
-        {"id": "/shop", "apps": [{"id": "a", "cmd": "x"}], "groups": [{"id": "g", "dependencies": ["a"], "apps": []}]}
+        {"id": "/shop", "apps": [{"id": "a", "cmd": "x"}], "groups": [{"id": "g", "dependencies": ["a"], "apps": [
+         {"id": "db", "cmd": "x", "moveOnDrain": true, "container": {"volumes": [{"containerPath": "d", "persistent": {"size": 1}}]},
+          "backup": {"cron": "0 3 * * *", "repository": "/r", "passwordSecret": "p", "keep": {"last": 1}, "before": "sync"}}]}]}
         """;
 
     private const string Job = """

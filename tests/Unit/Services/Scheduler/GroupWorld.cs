@@ -100,10 +100,12 @@ internal sealed class GroupWorld : IStoredRecords, IServiceAccess
             while (_updates.TryDequeue(out var status))
             {
                 Running.RemoveAll(task => task.TaskId == status.TaskId && status.State.IsTerminal());
-                Turn(turn => _ = Machine.Services.Update(status, turn) || Machine.Jobs.Update(status, turn));
+                Turn(turn => _ = Machine.Services.Update(status, turn) || Machine.Volumes.Update(status, turn)
+                    || Machine.Jobs.Update(status, turn));
             }
 
-            foreach (var role in Machine.Services.WantedRoles.Concat(Machine.Jobs.WantedRoles).Distinct().ToList())
+            var roles = Machine.Services.WantedRoles.Concat(Machine.Volumes.WantedRoles).Concat(Machine.Jobs.WantedRoles);
+            foreach (var role in roles.Distinct().ToList())
             {
                 if (MakesOffers) Offer(role);
             }
@@ -118,6 +120,7 @@ internal sealed class GroupWorld : IStoredRecords, IServiceAccess
         Turn(turn =>
         {
             pools.ForEach(pool => Machine.Services.Offer(pool, turn));
+            pools.ForEach(pool => Machine.Volumes.Offer(pool, turn));
             pools.ForEach(pool => Machine.Jobs.Offer(pool, turn));
         });
         foreach (var task in pools.SelectMany(pool => pool.Launches))
