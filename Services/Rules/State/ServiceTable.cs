@@ -189,13 +189,13 @@ internal sealed class ServiceTable
     public void Remove(ServiceState service)
     {
         CountPorts(service.Definition, -1);
+        if (!service.Definition.Volumes.IsEmpty) Removed.Add(service.Id);
         _versions.Forget(service, [.. service.Versions], Turn);
         Turn.Delete(ServiceRecords.Service, service.Id);
         Services.Remove(service.Id);
         Ids.Remove(service.Id);
         Routed.Remove(service);
         WithVolumePolicy.Remove(service);
-        if (!service.Definition.Volumes.IsEmpty) Removed.Add(service.Id);
         Capacity.Set(service.Id, []);
         Unplanned.Remove(service);
         Waiting.Remove(service);

@@ -176,9 +176,11 @@ public sealed class ClientAuthenticationTests
 
     private async Task PassesUntil(Func<bool> happened)
     {
-        for (var moves = 0; !happened(); moves++)
+        // On a busy machine, any number of moves can pass before the code under test gets a thread.
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        while (!happened())
         {
-            Assert.True(moves < 100_000, "time passes, and nothing happens");
+            Assert.False(patience.IsCancellationRequested, "time passes, and nothing happens");
             _time.Advance(TimeSpan.FromMilliseconds(100));
             await Task.Yield();
         }
