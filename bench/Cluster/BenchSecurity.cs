@@ -11,6 +11,8 @@ internal sealed class BenchSecurity : IDisposable
         {"permissive": false,
          "register_frameworks": [{"principals": {"values": ["bench"]}, "roles": {"type": "ANY"}}],
          "run_tasks": [{"principals": {"values": ["bench"]}, "users": {"type": "ANY"}}],
+         "reserve_resources": [{"principals": {"values": ["bench"]}, "roles": {"type": "ANY"}}],
+         "create_volumes": [{"principals": {"values": ["bench"]}, "roles": {"type": "ANY"}}],
          "get_endpoints": [{"principals": {"values": ["bench"]}, "paths": {"type": "ANY"}}]}
         """;
 
