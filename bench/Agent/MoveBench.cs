@@ -78,7 +78,7 @@ internal sealed class MoveBench(HttpClient http, string folder, CancellationToke
     {
         var script = $$"""
             write() { for i in $(seq $1); do head -c 1M /dev/urandom > data/$i; done; }
-            trap 'date +%s.%N > {{folder}}/stopped; write {{megabytes / 100}}; exit' TERM
+            trap 'date +%s.%N > {{folder}}/stopped && write {{megabytes / 100}}; exit' TERM
             [ -e data/1 ] || { write {{megabytes}}; sync; sleep 2; }
             echo "$(date +%s.%N) $(realpath data)" >> {{folder}}/starts
             while [ -d {{folder}} ]; do sleep 0.2 & wait; done

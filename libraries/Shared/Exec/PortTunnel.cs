@@ -12,6 +12,9 @@ internal static class PortTunnel
 {
     public const string Route = "/slave(1)/port_forward", Protocol = "mesos-port-forward";
 
+    /// <summary>Each record costs a flush. A larger one would go to the large object heap.</summary>
+    private const int ChunkBytes = 80_000;
+
     /// <summary>Returns when both directions have ended. After a failure or a cancellation, the socket's peer gets a reset.</summary>
     public static async Task Run(Socket socket, Stream tunnel, CancellationToken cancel, Action<int>? moved = null)
     {
@@ -30,7 +33,7 @@ internal static class PortTunnel
     /// <summary>Sends all of the source, and then the end of this direction.</summary>
     public static async Task Send(Stream source, Stream tunnel, Action<int>? moved, CancellationToken cancel)
     {
-        var chunk = new byte[ExecWire.ChunkBytes];
+        var chunk = new byte[ChunkBytes];
         int count;
         do
         {

@@ -49,6 +49,8 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         // Every old volume stays, and is marked.
         Assert.Equal(expected, await Describe(first.Directory));
         await Eventually.Holds("the marks are made", () => used[..^1].TrueForAll(old => Directory.Exists(old.Replace("#0", "#replaced"))));
+        await Mesos.Run($"volumes destroy '{Path.GetFileName(first.Directory)}' --yes");
+        await Eventually.Holds("the mark goes with its volume", () => !Directory.Exists(first.Directory.Replace("#0", "#replaced")));
 
         async Task Check(string command, string host, bool isSparse)
         {
