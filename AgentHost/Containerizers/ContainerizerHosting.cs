@@ -4,6 +4,7 @@ using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Fetcher;
+using MesosOrleans.AgentHost.Volumes.Csi;
 using MesosOrleans.Flags;
 
 namespace MesosOrleans.AgentHost.Containerizers;
@@ -21,7 +22,7 @@ internal static class ContainerizerHosting
     public static IServiceCollection AddContainerizers(
         this IServiceCollection services, FlagValues flags, string workDirectory, Gpus.GpuInventory? gpus = null)
     {
-        var plan = ContainerizerPlan.Of(flags);
+        var plan = services.AddCsi(flags, workDirectory, ContainerizerPlan.Of(flags));
         if (flags.Get(ContainerizerFlags.StartsExecutor) && flags.Get(ContainerizerFlags.ContainerizerPath) is null)
             throw new ContainerizerException("--containerizer_starts_executor describes the program of --containerizer_path; give both");
         services.AddSingleton(plan).AddSingleton(given => new ContainerMonitorService(

@@ -90,6 +90,8 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
             $"the volume at '{volume.ContainerPath}' cannot be given: this agent was started without filesystem/shared in --isolation, which a container without an image needs for it",
         { Volumes: var volumes } when volumes.Any(volume => volume.Source?.DockerVolume is not null) =>
             "volumes.source.docker_volume needs a Docker container: give the task an image, or use host_path",
+        _ when Allowance.CsiPlugins.IsEmpty && CsiVolumes.Any(container) =>
+            "volumes.source.csi_volume needs an agent with --csi_plugin_config_dir",
         _ => ContainerSupport.Validate(container),
     };
 

@@ -27,6 +27,7 @@ internal sealed class BridgeProgram(LinkChannel channel, BridgeNews news, ILogge
         .On(LinkProtocol.ReportMachine, (bridge, call) => bridge.Masters.ReportMachine(call.Slave, call.Epoch, call.Report))
         .On(LinkProtocol.PullRoutes, (bridge, call) => bridge.Masters.PullRoutes(call.Slave, call.Epoch, call.Pull, bridge._agent))
         .On(LinkProtocol.AuthorizeExec, (bridge, call) => bridge.Masters.AuthorizeExec(call.Slave, call.Question))
+        .On(LinkProtocol.ChangeClaim, (bridge, call) => bridge.Masters.ChangeClaim(call.Slave, call.Epoch, call.Change, call.Claim))
         .On(LinkProtocol.IsDriver, (bridge, call) => bridge.Masters.IsDriver(call.Slave, call.Framework, call.Pid, call.Source));
 
     private readonly BridgedAgent _agent = new(channel);

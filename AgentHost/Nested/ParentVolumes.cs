@@ -99,11 +99,11 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
     /// Root mounts below this folder, so the user may only pass through it. A new tmpfs has nothing of an earlier container of the same
     /// name in it, and takes an access control list whatever the disk's file system is.
     /// </summary>
-    private void CreateFolder(string folder, UserAccount? user)
+    internal static void CreateFolder(string folder, UserAccount? user)
     {
         if (!Environment.IsPrivilegedProcess) throw new IOException("this volume needs an agent that may mount; run it as root");
 
-        Directory.CreateDirectory(_root);
+        Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
         Directory.CreateDirectory(folder, SecretVault.Private);
         MountCalls.MountTmpfs(folder, "mode=700,size=64k");
         if (user is not null) AccessControlList.Admit(folder, user.UserId, AccessControlList.Search);

@@ -8,5 +8,6 @@ namespace MesosOrleans.AgentHost.Serialization;
 /// <summary>The agent's files that are stored as JSON with the serializer's default options.</summary>
 [JsonSerializable(typeof(NetworkRecord))]
 [JsonSerializable(typeof(LinkLease))]
+[JsonSerializable(typeof(Volumes.Csi.CsiRecord))]
 [JsonSerializable(typeof(JsonElement))]
 internal sealed partial class AgentFilesJson : JsonSerializerContext;

@@ -45,6 +45,7 @@ internal static class DescribeCommand
             "agent" => await reader.OfAgent(exactly: false) ?? throw Missing("'mesos agents' lists them"),
             _ => await reader.OfAnything() ?? throw Missing("see 'mesos service list', 'job list', 'tasks --all' and 'agents'"),
         };
+        found = await VolumeHolders.AddTo(found, client, interrupt.Token);
         await Console.Out.WriteAsync(values.Get(ClusterFlags.Json) ? Json(found) : found.Text + Verdict(found));
         return ExitCodes.Ok;
 
@@ -67,5 +68,6 @@ internal static class DescribeCommand
         ["explanation"] = found.Explanation is { } explanation ? JsonObject.Create(explanation) : null,
         ["problems"] = JsonSerializer.SerializeToNode(found.Problems, ApiJson.Default.ProblemArray),
         ["timeline"] = JsonSerializer.SerializeToNode(found.Timeline, ApiJson.Default.TaskEventArray),
+        ["claims"] = JsonSerializer.SerializeToNode(found.Claims, ApiJson.Default.HolderAnswerArray),
     }.ToJsonString() + "\n";
 }

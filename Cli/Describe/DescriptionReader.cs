@@ -20,6 +20,9 @@ internal sealed record Description(string Kind, JsonElement Subject, string Text
 
     /// <summary>The events of the task, or of the one that shows the first problem.</summary>
     public TaskEvent[] Timeline { get; init; } = [];
+
+    /// <summary>The claims on its external volumes.</summary>
+    public HolderAnswer[] Claims { get; init; } = [];
 }
 
 /// <summary>Finds what a name means, and reads its description. Each method returns null if nothing of its kind has the name.</summary>

@@ -13,7 +13,7 @@ namespace MesosOrleans.Cli.Reservations;
 /// <summary><c>mesos volumes</c>: lists, creates, resizes and destroys persistent volumes.</summary>
 internal static class VolumesCommand
 {
-    private const string Forms = "list | create AGENT ROLE ID SIZE | resize ID SIZE | destroy ID";
+    private const string Forms = "list | create AGENT ROLE ID SIZE | resize ID SIZE | destroy ID | claims | release PLUGIN/VOLUME";
 
     private static readonly string DataVerbs = string.Join(", ", DataCommands.All.Select(verb => verb.Name));
 
@@ -23,7 +23,7 @@ internal static class VolumesCommand
     private static readonly Flag<bool> Shared =
         Flag.Bool("shared", false, "Lets several tasks use a new volume at once.").FromCommandLineOnly();
 
-    private static readonly Flag<bool> Yes = Flag.Bool("yes", false, "Destroys without asking.").FromCommandLineOnly();
+    private static readonly Flag<bool> Yes = Flag.Bool("yes", false, "Destroys or releases without asking.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new(
         "mesos volumes",
@@ -53,6 +53,8 @@ internal static class VolumesCommand
                 Create(client, values, agent, Resource.Scalar("disk", Milli(size), role), id),
             ["resize", var id, var size] => Resize(client, values, id, Milli(size)),
             ["destroy", var id] => Destroy(client, values, id, interrupt.Token),
+            ["claims"] => ClaimCommands.List(values, interrupt.Token),
+            ["release", var volume] => ClaimCommands.Release(values, volume, Yes, interrupt.Token),
             _ => throw new CliException(
                 $"expected {Forms}, got '{string.Join(' ', values.Positional)}'; other verbs are {DataVerbs}", ExitCodes.BadUsage),
         });

@@ -11,8 +11,7 @@ namespace MesosOrleans.Cli.Services;
 internal static class PrivilegeCommands
 {
     private static readonly Flag<string?> Names =
-        Flag.Text("privileges", $"Some of {string.Join(", ", Protocol.Privileges.Names)}. Most amount to root on the machine.")
-            .FromCommandLineOnly();
+        Flag.Text("privileges", $"Some of {PrivilegeGrant.Forms}. Most amount to root on the machine.").FromCommandLineOnly();
 
     private static readonly Flag<bool> Replace =
         Flag.Bool("replace", false, "Removes the role's other privileges.").FromCommandLineOnly();

@@ -53,7 +53,8 @@ internal static class LaunchRules
             Seeds = VolumeSeed.Parse(variable(SharedMount.SeedsVariable) ?? ""),
             Volumes = [new VolumeMount(launch.Directory, ContainerPlan.Sandbox)],
             OwnedVolumes = OwnedVolumes(container, Path.Combine(VolumeLink.Root(settings.WorkDirectory), id))
-                .AddRange(OwnedVolumes(container, Path.Combine(VolumeLink.SharedRoot(settings.WorkDirectory), id))),
+                .AddRange(OwnedVolumes(container, Path.Combine(VolumeLink.SharedRoot(settings.WorkDirectory), id)))
+                .AddRange(OwnedVolumes(container, Path.Combine(VolumeLink.ExternalRoot(settings.WorkDirectory), id))),
             Limits = ContainerLimits.Of(resources, settings.CpuQuota).WithBurst(ResourceLimits.Of(launch.Limits)),
             Labels = ContainerLabels.Of(launch, settings.WorkDirectory),
         };
@@ -154,6 +155,7 @@ internal static class LaunchRules
         {
             // The engine would make an anonymous volume, and delete it with the container.
             { Source.DockerVolume.Name: "" } => throw new ContainerizerException($"the docker_volume at '{target}' needs a name"),
+            { Source.Csi: not null } => throw new ContainerizerException($"the csi_volume at '{target}' needs a plugin on the agent"),
             { Source.DockerVolume: { } source } =>
                 new NamedVolume(source.Name, target, isReadOnly) { Driver = source.Driver, Options = source.DriverOptions },
             { HostPath: [not '/', ..] name } when hasDriver => new NamedVolume(name, target, isReadOnly),

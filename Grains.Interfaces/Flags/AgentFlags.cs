@@ -111,7 +111,7 @@ public static class AgentFlags
         Checkpoint, Recover, RecoveryTimeout, Strict, ExecutorRegistrationTimeout, ExecutorReregistrationTimeout, ExecutorShutdownGracePeriod,
         KillTasksOnExit, ReconfigurationPolicy, SystemdEnableSupport, SystemdRuntimeDirectory, MaxCompletedExecutors, Adopt, DryRun,
         DomainFlags.Domain, .. GpuFlags.All,
-        .. MachineFlags.OfAgent, .. ContainerLogFlags.All, .. RouterFlags.All, .. NetworkFlags.All,
+        .. MachineFlags.OfAgent, .. ContainerLogFlags.All, .. RouterFlags.All, .. NetworkFlags.All, CsiFlags.ConfigDir,
         ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials,

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
+using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Routing;
@@ -83,6 +84,11 @@ internal sealed record PullRequest([property: Id(0)] SlaveId Slave, [property: I
 
 [GenerateSerializer, Immutable, Alias("mesos.ExecRequest")]
 internal sealed record ExecRequest([property: Id(0)] SlaveId Slave, [property: Id(1)] ExecQuestion Question);
+
+[GenerateSerializer, Immutable, Alias("mesos.ClaimRequest")]
+internal sealed record ClaimRequest(
+    [property: Id(0)] SlaveId Slave, [property: Id(1)] Epoch Epoch, [property: Id(2)] ClaimChange Change,
+    [property: Id(3)] CsiClaim Claim);
 
 [GenerateSerializer, Immutable, Alias("mesos.DriverCheckRequest")]
 internal sealed record DriverCheckRequest(

@@ -1,5 +1,6 @@
 using MesosOrleans.Connection;
 using MesosOrleans.Exec;
+using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -59,6 +60,9 @@ internal sealed class GatewayTransport(MasterConnection connection) : IMasterTra
 
     public Task<ExecRights> AuthorizeExec(SlaveId slave, ExecQuestion question) =>
         GrainOf(slave).AsReference<IExecAccessGrain>().AuthorizeExec(question);
+
+    public Task<ClaimAnswer> ChangeClaim(SlaveId slave, Epoch epoch, ClaimChange change, CsiClaim claim) =>
+        GrainOf(slave).AsReference<IVolumeClaimsGrain>().ChangeClaim(epoch, change, claim);
 
     public Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source) =>
         GrainOf(slave).AsReference<IDriverCheckGrain>().IsDriver(framework, pid, source);

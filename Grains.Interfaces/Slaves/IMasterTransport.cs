@@ -1,4 +1,5 @@
 using MesosOrleans.Exec;
+using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -50,6 +51,8 @@ internal interface IMasterCalls
     Task<RouteUpdate?> PullRoutes(SlaveId slave, Epoch epoch, RoutePull pull, IRouteObserver observer);
 
     Task<ExecRights> AuthorizeExec(SlaveId slave, ExecQuestion question);
+
+    Task<ClaimAnswer> ChangeClaim(SlaveId slave, Epoch epoch, ClaimChange change, CsiClaim claim);
 
     Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source);
 }

@@ -19,6 +19,7 @@ public static class RegistrarHosting
         services.AddSingleton<ScheduleStore>();
         services.AddSingleton<RegistryRecordsClient>();
         services.AddSingleton<Authorization.RoleGrantStore>();
+        services.AddSingleton<ExternalVolumes.VolumeClaimStore>();
         services.AddSingleton<RegistryMigration>();
         services.AddSingleton<MasterDowntime>();
         services.AddSingleton(place);

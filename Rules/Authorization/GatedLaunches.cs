@@ -44,6 +44,7 @@ internal static class GatedLaunches
                 if (LaunchGate.Validate(request, [.. granted, .. grants.AllowedOn(agent, allowance)]) is { } refusal) return refusal;
             }
 
+            if (ExternalVolumes.CsiLaunches.Validate(tasks[i], agent, allowance) is { } lack) return lack;
             if (granted.Count == 0) continue;
 
             changed ??= tasks.ToArray();

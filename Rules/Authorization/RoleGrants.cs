@@ -19,8 +19,11 @@ internal sealed record RoleGrants(ImmutableArray<PrivilegeGrant> OfPrivileges, I
         if (!HasMembers) ofRole.UnionWith(Privileges.BetweenTeams);
 
         var ports = request.HostPorts.Where(port => ofRole.Contains(Privileges.AnyHostPort) || HasPort(request.Role, port));
-        var others = Privileges.NeededBy(request).Select(need => need.Privilege).Where(ofRole.Contains);
+        var others = Privileges.NeededBy(request).Select(need => need.Privilege).Where(IsHeld);
         return [.. others.Union(ports.Select(Privileges.OfHostPort))];
+
+        bool IsHeld(string privilege) =>
+            ofRole.Contains(privilege) || (CsiPrivileges.IsOne(privilege) && ofRole.Contains(CsiPrivileges.OfPlugin(privilege)));
     }
 
     /// <summary>The privileges that every task has on an agent.</summary>

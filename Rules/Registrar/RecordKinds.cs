@@ -76,6 +76,11 @@ public static class RecordKinds
 
     internal static readonly RecordKind<Security.SecretsHead> SecretsHead = new("secrets-head");
 
+    /// <summary>By <c>PLUGIN/VOLUME</c>.</summary>
+    internal static readonly RecordKind<ExternalVolumes.CsiClaim[]> VolumeClaims = new("volume-claims");
+
+    internal static readonly RecordKind<ExternalVolumes.EndedClaims> EndedClaims = new("ended-claims");
+
     /// <summary>By the entry's ID.</summary>
     internal static readonly RecordKind<MesosOrleans.Audit.AuditEntry> Audit = new("audit");
 

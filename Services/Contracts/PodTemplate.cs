@@ -64,7 +64,8 @@ internal sealed record PodContainer
 /// <summary>A volume without a source is the service's persistent volume of that name, or else an empty directory.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.PodVolume")]
 internal sealed record PodVolume(
-    [property: Id(0)] string Name, [property: Id(1)] string? HostPath = null, [property: Id(2)] Secret? Secret = null);
+    [property: Id(0)] string Name, [property: Id(1)] string? HostPath = null, [property: Id(2)] Secret? Secret = null,
+    [property: Id(3)] CsiVolume? External = null);
 
 [GenerateSerializer, Immutable, Alias("mesos.PodMount")]
 internal sealed record PodMount([property: Id(0)] string Name, [property: Id(1)] string Path, [property: Id(2)] bool IsReadOnly);

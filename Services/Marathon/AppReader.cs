@@ -51,6 +51,7 @@ internal static class AppReader
             KillOldestFirst = app.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
             Verbatim = app.Bool("requirePorts") is true ? RequiresPorts : null,
         };
+        service = ExternalVolumeFields.WithDefaults(service, app.Object("upgradeStrategy"), app);
         Validate(app, service, "instances", "upgradeStrategy");
         return BackupFields.AddTo(WithDeadline(app, SetupFields.Complete(app, service)), app);
     }
@@ -109,6 +110,7 @@ internal static class AppReader
     public static void Validate(JsonFields app, ServiceDefinition service, string countField, string strategyField)
     {
         app.Check(!service.EveryAgent || service.Instances <= 1, countField, "must be 1 with everyAgent, or 0 to suspend the service");
+        ExternalVolumeFields.Validate(app, service, countField, strategyField);
         if (!service.Task.Labels.Any(label => label is { Key: "MARATHON_SINGLE_INSTANCE_APP", Value: "true" })) return;
 
         const string Reason = "with the label MARATHON_SINGLE_INSTANCE_APP";

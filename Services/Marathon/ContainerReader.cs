@@ -67,8 +67,12 @@ internal static class ContainerReader
         {
             var (path, mode) = (volume.RequiredText("containerPath"), ReadMode(volume));
             volume.Check(paths.Add(path), "containerPath", "is used by another volume");
-            volume.Check(!volume.Has("external"), "external", "is not supported: use the Docker parameters volume-driver and volume");
-            if (volume.Has("secret"))
+            if (volume.Has("external"))
+            {
+                if (ReadExternal(app, volume, mounts) is { } source)
+                    mounts.Add(new() { ContainerPath = path, Mode = mode, Source = source });
+            }
+            else if (volume.Has("secret"))
             {
                 volume.Check(!volume.Has("persistent") && !volume.Has("hostPath"), "secret", "excludes hostPath and persistent");
                 volume.Check(volume.Text("mode") is null or "RO", "mode", "must be RO for a secret");
@@ -81,13 +85,24 @@ internal static class ContainerReader
                 volume.Check(allowsPersistent, "persistent", "is not supported: only services have persistent volumes");
                 volume.Check(volume.NonEmptyText("hostPath") is null, "hostPath", "must not be given for a persistent volume");
             }
-            else if (!volume.Has("external"))
+            else
             {
                 mounts.Add(new Volume { ContainerPath = path, HostPath = volume.RequiredText("hostPath"), Mode = mode });
             }
         }
 
         return [.. mounts];
+    }
+
+    private static VolumeSource? ReadExternal(JsonFields app, JsonFields volume, List<Volume> others)
+    {
+        var hasOtherSource = volume.Has("secret") || volume.Has("persistent") || volume.NonEmptyText("hostPath") is not null;
+        volume.Check(!hasOtherSource, "external", "excludes hostPath, persistent and secret");
+        if (ExternalVolumeFields.Read(app, volume) is not { } csi) return null;
+
+        volume.Check(others.TrueForAll(other => other.Source?.Csi?.Name != csi.Name), "external", "is mounted already: mount it once");
+        volume.Check(!CsiVolumes.IsReaderOnly(csi.Access) || ReadMode(volume) == VolumeMode.Ro, "mode", "must be RO for this accessMode");
+        return ExternalVolumeFields.SourceOf(csi);
     }
 
     private static PersistentVolume ReadPersistentVolume(JsonFields volume)

@@ -169,6 +169,13 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
         return [.. transports.OrderDescending(StringComparer.Ordinal)];
     }
 
+    private static void ValidateExternal(JsonFields mount, CsiVolume volume, bool isRepeat)
+    {
+        var isReadOnly = mount.Bool("readOnly") is true;
+        mount.Check(!isRepeat, "name", "is an external volume that this container has already: mount it once");
+        mount.Check(isReadOnly || !CsiVolumes.IsReaderOnly(volume.Access), "readOnly", "must be true for the volume's accessMode");
+    }
+
     private ImmutableArray<PodMount> ReadMounts(JsonFields container)
     {
         List<PodMount> mounts = [];
@@ -179,6 +186,7 @@ internal sealed class PodContainerReader(JsonFields pod, string id, ImmutableArr
             mount.Check(volume is not null, "name", $"is '{name}', but the pod's 'volumes' has none of that name");
             mount.Check(!path.Split('/').Contains("..") && path.Trim('/', '.') != "", "mountPath", "must name a directory, without '..'");
             mount.Check(mounts.TrueForAll(one => one.Path.TrimEnd('/') != path.TrimEnd('/')), "mountPath", "is used by another volume");
+            if (volume?.External is { } external) ValidateExternal(mount, external, isRepeat: mounts.Exists(one => one.Name == name));
             var isSecret = volume?.Secret is not null;
             if (isSecret && TaskSecrets.ValidatePath(path, container.Has("image")) is { } error) mount.Error("mountPath", error);
 

@@ -50,6 +50,7 @@ internal static class PodReader
             Unreachable = AppReader.ReadUnreachable(scheduling, isResident: !persistent.IsEmpty),
             KillOldestFirst = scheduling.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
         };
+        service = ExternalVolumeFields.WithDefaults(service, scheduling.Object("upgrade"), scheduling);
         AppReader.Validate(pod, service, "scaling/instances", "scheduling/upgrade");
         return BackupFields.AddTo(AppReader.WithDeadline(pod, service), pod);
     }
@@ -131,12 +132,14 @@ internal static class PodReader
         foreach (var volume in pod.Objects("volumes"))
         {
             var name = PodContainerReader.ReadName(volume, all.Select(one => one.Name), "volume");
-            volume.Unsupported("external", "use a host or persistent volume");
-            string[] kinds = [.. ((string[])["host", "persistent", "secret"]).Where(volume.Has)];
+            string[] kinds = [.. ((string[])["host", "persistent", "secret", "external"]).Where(volume.Has)];
             if (kinds is [var first, var second, ..]) volume.Error(second, $"must not be given together with {first}");
+            var external = volume.Has("external") ? ExternalVolumeFields.Read(pod, volume) : null;
+            var isTaken = external is not null && all.Exists(other => other.External?.Name == external.Name);
+            volume.Check(!isTaken, "external", "is another volume of the pod already: mount that one");
             all.Add(new(
                 name, volume.Has("host") ? volume.RequiredText("host") : null,
-                volume.Has("secret") ? SecretAliases.ReadUse(pod, volume) : null));
+                volume.Has("secret") ? SecretAliases.ReadUse(pod, volume) : null, external));
             if (volume.Has("persistent"))
             {
                 volume.Check(!SandboxEntries.Contains(name), "name", $"is '{name}', which the pod's sandbox needs: choose another name");

@@ -49,6 +49,7 @@ internal static class PodWriter
         Fields(
             ("name", volume.Name),
             ("host", volume.HostPath),
+            ("external", ExternalVolumeFields.Write(service.Task, volume.External)),
             ("secret", SecretAliases.WriteUse(service.Task, volume.Secret?.Reference)?["secret"]?.DeepClone()),
             ("persistent", service.Volumes.FirstOrDefault(one => one.ContainerPath == volume.Name) is { } disk
                 ? Fields(("type", Lower(disk.Type)), ("size", disk.Size), ("maxSize", disk.MaxSize))

@@ -16,10 +16,10 @@ internal static class SecretAliases
     }
 
     /// <summary>Reads the field <c>secret</c> of a variable, a volume or a <c>pullConfig</c>.</summary>
-    public static Secret ReadUse(JsonFields app, JsonFields use)
+    public static Secret ReadUse(JsonFields app, JsonFields use, string field = "secret")
     {
-        var (secrets, alias) = (app.Object("secrets"), use.RequiredText("secret"));
-        use.Check(secrets.Has(alias), "secret", $"names the alias '{alias}', which 'secrets' does not declare");
+        var (secrets, alias) = (app.Object("secrets"), use.RequiredText(field));
+        use.Check(secrets.Has(alias), field, $"names the alias '{alias}', which 'secrets' does not declare");
         return new() { Type = SecretType.Reference, Reference = new(secrets.Object(alias).Text("source") ?? "") };
     }
 
@@ -27,5 +27,8 @@ internal static class SecretAliases
         task.Secrets.IsEmpty ? null : Fields([.. task.Secrets.Select(one => (one.Key, (JsonNode?)Fields(("source", one.Value))))]);
 
     public static JsonObject? WriteUse(TaskTemplate task, SecretReference? reference) =>
-        reference is null ? null : Fields(("secret", task.Secrets.First(one => one.Value == reference.Name).Key));
+        reference is null ? null : Fields(("secret", AliasOf(task, reference)));
+
+    public static string AliasOf(TaskTemplate task, SecretReference reference) =>
+        task.Secrets.First(one => one.Value == reference.Name).Key;
 }

@@ -56,7 +56,9 @@ internal static class TaskWriter
         docker = docker?.With(("pullConfig", SecretAliases.WriteUse(task, TaskSecrets.RegistryLogin(container))));
         var mounts = (container?.Volumes ?? [])
             .Select(one => SecretAliases.WriteUse(task, one.Source?.File?.Reference)?.With(("containerPath", one.ContainerPath))
-                ?? Fields(("containerPath", one.ContainerPath), ("hostPath", one.HostPath), ("mode", Upper(one.Mode))));
+                ?? Fields(
+                    ("containerPath", one.ContainerPath), ("hostPath", one.HostPath), ("mode", Upper(one.Mode)),
+                    ("external", ExternalVolumeFields.Write(task, one.Source?.Csi))));
         return Fields(
             ("type", Upper(container?.Type ?? ContainerType.Mesos)), ("docker", docker),
             ("volumes", new JsonArray([.. volumes.Select(Write), .. mounts])));

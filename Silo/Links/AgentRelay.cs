@@ -1,5 +1,6 @@
 using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
+using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Partitions;
@@ -40,6 +41,8 @@ internal sealed class AgentRelay(LinkAddress address, LinkChannel channel, LinkI
             (relay, request) => relay.Slave<ILinkedSlaveGrain>(request.Slave).PullRoutes(request.Epoch, request.Pull, relay.Address)))
         .On(LinkProtocol.AuthorizeExec, Relayed<ExecRequest, ExecRights>(
             (relay, request) => relay.Slave<IExecAccessGrain>(request.Slave).AuthorizeExec(request.Question)))
+        .On(LinkProtocol.ChangeClaim, Relayed<ClaimRequest, ClaimAnswer>(
+            (relay, request) => relay.Slave<IVolumeClaimsGrain>(request.Slave).ChangeClaim(request.Epoch, request.Change, request.Claim)))
         .On(LinkProtocol.IsDriver, Relayed<DriverCheckRequest, bool>(
             (relay, request) => relay.Slave<IDriverCheckGrain>(request.Slave).IsDriver(request.Framework, request.Pid, request.Source)));
 

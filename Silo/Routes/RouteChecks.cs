@@ -18,7 +18,7 @@ internal static class RouteChecks
     public static async Task Validate(ApiRequest request, string id, TaskTemplate task, IReadOnlyList<Publication> publish)
     {
         if (task.Uses.Length + publish.Count > 0) DemandSupport(request);
-        if (task.NeedsSetup) DemandSetups(request, id);
+        if (task.NeedsSetup || ExternalVolumeFields.In(task).Any()) DemandSetups(request, id);
         if (publish.Any(one => one.NeedsEdgeFeatures) && !request.Service<PartitionSupport>().HasEdgeFeatures)
             throw new ApiException(409, $"Upgrade all silos for the fields that {id} has in 'publish'");
         if (publish.Any(one => one.UsesAcme) && request.Service<FlagValues>().Get(AcmeFlags.Directory) is null)

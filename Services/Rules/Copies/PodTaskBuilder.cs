@@ -125,6 +125,7 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
             Mode = mount.IsReadOnly ? VolumeMode.Ro : VolumeMode.Rw,
             HostPath = volume.HostPath,
             Source = volume.HostPath is not null ? null
+                : volume.External is { } csi ? new() { Type = VolumeSourceType.CsiVolume, Csi = csi }
                 : volume.Secret is { } secret ? new() { Type = VolumeSourceType.Secret, File = secret }
                 : new() { Type = VolumeSourceType.SandboxPath, SandboxPath = shared },
         };

@@ -23,11 +23,16 @@ internal static class TemplateRequests
         {
             var launched = container.Task with { Container = PodTaskBuilder.ContainerInfoOf(task, container) };
             var request = Describe(launched, container.Task.User ?? task.User ?? defaultUser, task.Role);
-
-            // Every kind of a pod's volume is open to all, so only the paths matter.
-            var mounts = container.Mounts.Select(mount => new MountRequest(MountKind.Empty, "", mount.Path, mount.IsReadOnly));
-            yield return request with { Mounts = [.. mounts] };
+            yield return request with { Mounts = [.. container.Mounts.Select(mount => Describe(task.Pod!, mount))] };
         }
+    }
+
+    /// <summary>Every other kind of a pod's volume is open to all, so only its path matters.</summary>
+    private static MountRequest Describe(PodTemplate pod, PodMount mount)
+    {
+        var external = pod.Volumes.FirstOrDefault(volume => volume.Name == mount.Name)?.External;
+        var kind = external is null ? MountKind.Empty : CsiPrivileges.KindOf(external);
+        return new(kind, external?.Name ?? "", mount.Path, mount.IsReadOnly);
     }
 
     private static ProcessRequest Describe(TaskTemplate task, string user, string role)

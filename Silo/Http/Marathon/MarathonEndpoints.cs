@@ -46,6 +46,9 @@ internal static class MarathonEndpoints
         app.MapV2(
             "privileges", ResourceRights.OwnWork with { ForOperators = new("/v2/privileges", "change a role's privileges") },
             "The restricted container options that roles may use: GET, PUT, and DELETE of /ROLE.", PrivilegeRoutes.Answer);
+        app.MapV2(
+            "claims", ResourceRights.OwnWork,
+            "Who holds each external volume: GET, and DELETE with name=PLUGIN/VOLUME and agent_id=ID.", ClaimRoutes.Answer);
         app.MapWork("events", "Marathon's server-sent events. event_type=TYPE filters them.", request => new EventRoute(request).Answer());
         app.MapWork("info", "Describes the service scheduler as Marathon does.", InfoRoutes.Info);
         app.MapWork("leader", "The address of the leading silo.", InfoRoutes.Leader);

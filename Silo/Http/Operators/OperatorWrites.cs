@@ -16,7 +16,7 @@ namespace MesosOrleans.Silo.Http.Operators;
 /// <summary>What operators may change in the cluster; who asks is known (Mesos 1.x <c>src/master/http.cpp</c>).</summary>
 internal sealed partial class OperatorWrites(
     IGrainFactory grains, IHttpCallers callers, MasterSettings settings, MachineRetirement retirement, TimeProvider time,
-    ILogger<OperatorWrites> log)
+    ExternalVolumes.VolumeClaimStore claims, ILogger<OperatorWrites> log)
 {
     /// <summary>A registry that is not written by then is waiting for its log.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
@@ -53,7 +53,7 @@ internal sealed partial class OperatorWrites(
         if (await registrar.Find(slave) is not { } admitted)
         {
             var isGone = (await registrar.Await(slave)).Refusal is not null;
-            await (isGone ? Task.CompletedTask : ApiCall.Refuse(http, StatusCodes.Status404NotFound, $"Agent '{slave}' not found"));
+            await (isGone ? ReleaseClaims(slave) : ApiCall.Refuse(http, StatusCodes.Status404NotFound, $"Agent '{slave}' not found"));
             return;
         }
 
@@ -71,6 +71,16 @@ internal sealed partial class OperatorWrites(
         }
 
         await retirement.Announce(admitted, http.User.Identity!.Name ?? "operator");
+        await ReleaseClaims(slave);
+    }
+
+    /// <summary>Only this call is a person's word that the machine is off. Other ways to remove an agent may be automatic.</summary>
+    private async Task ReleaseClaims(SlaveId slave)
+    {
+        // The read also works while a silo without records leads.
+        if ((await claims.Read()).Exists(IsOfAgent)) await claims.Release(IsOfAgent);
+
+        bool IsOfAgent(ExternalVolumes.CsiClaim claim) => claim.AgentId == slave.Value;
     }
 
     /// <summary>Roles share by other weights from now on.</summary>

@@ -59,6 +59,14 @@ internal static unsafe partial class MountCalls
         if (mount(null, path, null, Native.Slave | Native.Recursive, null) == 0) _ = TryDetach(path);
     }
 
+    /// <summary>Takes away a mount, if there is one. It fails while a process has a file or its working directory there.</summary>
+    public static void UnmountUnused(string path)
+    {
+        const int NotMounted = 22;
+        var result = umount2(path, NoFollow);
+        if (result < 0 && Native.Errno != NotMounted) Check(result, "cannot unmount " + path);
+    }
+
     private static int SetAttributes(int descriptor, ulong attributes)
     {
         byte empty = 0;

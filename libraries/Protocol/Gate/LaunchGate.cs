@@ -35,6 +35,12 @@ internal static class LaunchGate
         {
             if (granted.Contains(need.Privilege)) continue;
 
+            if (CsiPrivileges.IsOne(need.Privilege))
+            {
+                return $"{need.Subject} is not granted to role '{request.Role}'. "
+                    + $"Ask an operator for 'mesos privilege allow {request.Role} --privileges={need.Privilege}'";
+            }
+
             if (!Privileges.IsHostPort(need.Privilege))
             {
                 return $"{need.Subject}: the task runs as '{request.User}', and only root may ask for that, unless an operator runs "
@@ -89,6 +95,9 @@ internal static class LaunchGate
         }
 
         if (!child.Secrets.IsEmpty) return NoSecretsForChildren;
+
+        if (child.Mounts.Any(mount => mount.Kind is MountKind.External or MountKind.ExternalWithOptions))
+            return "A nested container cannot have a csi_volume, unless it is a task of a group";
 
         return parent.HasImage ? ValidateInsideImage(child, parent) : null;
     }

@@ -4,7 +4,7 @@ using System.Globalization;
 namespace MesosOrleans.Protocol;
 
 /// <summary>Something that a process asks for, and the privilege that allows it.</summary>
-/// <param name="Privilege">A name of <see cref="Privileges.Names"/>, or a host port.</param>
+/// <param name="Privilege">A name of <see cref="Privileges.Names"/>, a host port, or one of <see cref="CsiPrivileges"/>.</param>
 /// <param name="Subject">What was asked for, in words for a refusal.</param>
 internal sealed record PrivilegeNeed(string Privilege, string Subject);
 
@@ -16,7 +16,12 @@ internal sealed record LaunchGrant([property: Id(0)] ImmutableArray<string> Priv
 /// <param name="Privileges">Their names.</param>
 /// <param name="HasForeignContainerizer">Whether its containers are run by a program that knows nothing of privileges.</param>
 [GenerateSerializer, Immutable, Alias("mesos.AgentAllowance")]
-internal sealed record AgentAllowance([property: Id(0)] ImmutableArray<string> Privileges, [property: Id(1)] bool HasForeignContainerizer);
+internal sealed record AgentAllowance([property: Id(0)] ImmutableArray<string> Privileges, [property: Id(1)] bool HasForeignContainerizer)
+{
+    /// <summary>The CSI plugins whose volumes it can mount.</summary>
+    [Id(2)]
+    public ImmutableArray<string> CsiPlugins { get => field.IsDefault ? [] : field; init; }
+}
 
 /// <summary>What only root may ask for, unless an operator has granted it to a role or allowed it on an agent.</summary>
 internal static class Privileges
@@ -82,6 +87,7 @@ internal static class Privileges
         MountKind.HostPath or MountKind.Sandbox or MountKind.ParentSandbox or MountKind.Secret or MountKind.Empty => [],
         MountKind.Named => [Option(NamedVolume)],
         MountKind.NamedWithOptions => [Option(NamedVolume), Option(VolumeOptions)],
+        MountKind.External or MountKind.ExternalWithOptions => [CsiPrivileges.NeededBy(mount)],
         _ => [new(Unlisted, $"the kind of the volume at '{mount.Target}'")],
     };
 

@@ -44,6 +44,12 @@ internal enum MountKind
     /// <summary>As <see cref="Named"/>, with options for the driver.</summary>
     NamedWithOptions,
 
+    /// <summary>A volume of a CSI plugin. Its source is <c>PLUGIN/VOLUME</c>.</summary>
+    External,
+
+    /// <summary>As <see cref="External"/>, with options for the plugin.</summary>
+    ExternalWithOptions,
+
     /// <summary>Any other kind.</summary>
     Unlisted,
 }

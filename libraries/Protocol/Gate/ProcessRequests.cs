@@ -109,13 +109,16 @@ internal static class ProcessRequests
     {
         var hasDriver = container?.Docker?.VolumeDriver is { Length: > 0 };
         return (container?.Volumes ?? []).Select(volume =>
-            new MountRequest(KindOf(volume, hasDriver), volume.SourcePath ?? "", volume.ContainerPath, volume.Mode == VolumeMode.Ro));
+            new MountRequest(KindOf(volume, hasDriver), SourceOf(volume), volume.ContainerPath, volume.Mode == VolumeMode.Ro));
     }
+
+    private static string SourceOf(Volume volume) => volume.Source?.Csi?.Name ?? volume.SourcePath ?? "";
 
     private static MountKind KindOf(Volume volume, bool hasDriver) => volume switch
     {
         { Image: not null } or { Source.CsiVolume: not null } => MountKind.Unlisted,
         { Source.HostPath.MountPropagation.Mode: MountPropagationMode.Bidirectional } => MountKind.Unlisted,
+        { Source.Csi: { } csi } => CsiPrivileges.KindOf(csi),
         { Source.DockerVolume.DriverOptions.IsEmpty: false } => MountKind.NamedWithOptions,
         { Source.DockerVolume: not null } => MountKind.Named,
         { Source.File: not null, SourcePath: null } => MountKind.Secret,

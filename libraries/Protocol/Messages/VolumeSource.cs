@@ -26,7 +26,11 @@ internal sealed record VolumeSource
     [Id(4), Wire(V0 = WireAttribute.Absent)]
     public UnsupportedMessage? Secret { get; init; }
 
-    [Id(6)]
+    [Id(106), Wire(V0 = 6, Name = "csi_volume")]
+    public CsiVolume? Csi { get; init; }
+
+    /// <summary>All that a silo of version 0.2.0 passes on of <see cref="Csi"/>.</summary>
+    [Id(6), Wire(V0 = WireAttribute.Absent)]
     public UnsupportedMessage? CsiVolume { get; init; }
 }
 

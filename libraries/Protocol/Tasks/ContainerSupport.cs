@@ -26,12 +26,12 @@ internal static class ContainerSupport
     /// <summary>The master refuses the fields that can hold secrets, so that they are never stored or displayed.</summary>
     public static string? ValidateSecrets(ContainerInfo? container) => container is null
         ? null
-        : ValidateLogin(container.Mesos?.Image) ?? container.Volumes.Select(volume => volume.Source switch
+        : ValidateLogin(container.Mesos?.Image) ?? CsiVolumes.Validate(container) ?? container.Volumes.Select(volume => volume.Source switch
         {
             { Secret: not null } => Refusal("volumes.source.secret", "upgrade all silos"),
             { File: { } secret } when !TaskSecrets.IsReference(secret) => Refusal("volumes.source.secret with a value", UseReference),
             { File: not null } when volume.SourcePath is not null => Refusal("volumes.source.secret beside a path", "give one of them"),
-            { CsiVolume: not null } => Refusal("volumes.source.csi_volume", UsePath),
+            { CsiVolume: not null } => Refusal("volumes.source.csi_volume", "upgrade all silos"),
             _ => ValidateLogin(volume.Image),
         }).FirstOrDefault(refusal => refusal is not null);
 
@@ -75,6 +75,7 @@ internal static class ContainerSupport
     private static string? ValidateVolume(Volume volume) => volume switch
     {
         { Image: not null } => Refusal("volumes.image", UsePath),
+        { Source.Csi: not null } => null,
         { Source.DockerVolume: not null } =>
             volume.SourcePath is null ? null : Refusal("volumes.source.docker_volume beside a path", "give one of them"),
         { Source.HostPath.MountPropagation.Mode: MountPropagationMode.Bidirectional } =>

@@ -25,7 +25,11 @@ internal static class TaskSecrets
         variables.Select(Of).OfType<SecretReference>();
 
     public static IEnumerable<SecretReference> In(ContainerInfo? container) => (container?.Volumes ?? [])
-        .Select(volume => volume.Source?.File?.Reference).Append(RegistryLogin(container)).OfType<SecretReference>();
+        .Select(volume => volume.Source?.File?.Reference).Append(RegistryLogin(container)).OfType<SecretReference>()
+        .Concat((container?.Volumes ?? []).SelectMany(volume => ForPlugin(volume.Source?.Csi)));
+
+    public static IEnumerable<SecretReference> ForPlugin(CsiVolume? volume) =>
+        CsiVolumes.SecretsOf(volume).Select(secret => secret.Value.Reference).OfType<SecretReference>();
 
     public static SecretReference? Of(EnvironmentVariable variable) =>
         variable is { Type: EnvironmentVariableType.Secret, Secret.Type: SecretType.Reference } ? variable.Secret.Reference : null;
@@ -39,7 +43,7 @@ internal static class TaskSecrets
     public static bool IsReference(Secret? secret) => secret is { Type: SecretType.Reference, Reference.Name.Length: > 0, Value: null };
 
     public static bool Any(ContainerInfo? container) => container is not null
-        && (RegistryLogin(container) is not null || container.Volumes.Any(volume => volume.Source?.File is not null));
+        && (RegistryLogin(container) is not null || container.Volumes.Any(HasSecret));
 
     /// <summary>Returns why a secret file cannot be put at this path, or null.</summary>
     public static string? ValidatePath(string path, bool hasImage) =>
@@ -47,6 +51,8 @@ internal static class TaskSecrets
         : path.Split('/')[0] is "stdout" or "stderr" || path.TrimStart('/').Split('/').Any(name => name is "" or "." or "..")
             ? "must name a file, without '.' or '..', and not stdout or stderr"
             : null;
+
+    private static bool HasSecret(Volume volume) => volume.Source?.File is not null || CsiVolumes.SecretsOf(volume.Source?.Csi).Any();
 
     private static bool Any(CommandInfo? command) => command?.Environment.Any(variable => Of(variable) is not null) == true;
 }

@@ -11,4 +11,7 @@ internal static class VolumeLink
 
     /// <summary>Holds the mounts through which nested containers share directories with their parents.</summary>
     public static string SharedRoot(string workDirectory) => Path.Combine(workDirectory, "volumes", "shared");
+
+    /// <summary>Holds the mounts through which containers reach external volumes.</summary>
+    public static string ExternalRoot(string workDirectory) => Path.Combine(workDirectory, "volumes", "external");
 }

@@ -21,7 +21,7 @@ namespace MesosOrleans.Api;
 [JsonSerializable(typeof(Routing.PublishGrant[])), JsonSerializable(typeof(Tasks.TaskEvent[]))]
 [JsonSerializable(typeof(Authorization.PrivilegeGrant[])), JsonSerializable(typeof(UserChange))]
 [JsonSerializable(typeof(AuditAnswer[])), JsonSerializable(typeof(ClusterKeyAnswer))]
-[JsonSerializable(typeof(SignOnChange)), JsonSerializable(typeof(SignOnAnswer))]
+[JsonSerializable(typeof(SignOnChange)), JsonSerializable(typeof(SignOnAnswer)), JsonSerializable(typeof(HolderAnswer[]))]
 [JsonSerializable(typeof(ProblemList)), JsonSerializable(typeof(DrainEffect[])), JsonSerializable(typeof(DateTimeOffset[]))]
 internal sealed partial class ApiJson : JsonSerializerContext
 {

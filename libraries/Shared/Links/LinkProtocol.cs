@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
+using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Registrar;
 using MesosOrleans.Routing;
@@ -59,6 +60,8 @@ internal static class LinkProtocol
 
     /// <summary>Logs in with a token, for an agent whose secret is being rotated. It answers whether the token counts.</summary>
     public static readonly LinkMethod<string, bool> Resume = new(22, "the login", ResponseTimeout * 2);
+
+    public static readonly LinkMethod<ClaimRequest, ClaimAnswer> ChangeClaim = new(23, "a volume's claim", ResponseTimeout);
 
     // From the silo.
     public static readonly LinkNotice<SiloRoster> Roster = new(50);

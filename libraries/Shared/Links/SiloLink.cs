@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
+using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -102,6 +103,9 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
 
     public Task<ExecRights> AuthorizeExec(SlaveId slave, ExecQuestion question) =>
         channel.Call(LinkProtocol.AuthorizeExec, new(slave, question));
+
+    public Task<ClaimAnswer> ChangeClaim(SlaveId slave, Epoch epoch, ClaimChange change, CsiClaim claim) =>
+        channel.Call(LinkProtocol.ChangeClaim, new(slave, epoch, change, claim));
 
     public Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source) =>
         channel.Call(LinkProtocol.IsDriver, new(slave, framework, pid, source));

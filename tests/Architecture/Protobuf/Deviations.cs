@@ -11,6 +11,12 @@ internal static class Deviations
         "quota.QuotaConfig.LimitsEntry.key", "quota.QuotaConfig.LimitsEntry.value",
         "agent.Call.LaunchContainer.LimitsEntry.key", "agent.Call.LaunchContainer.LimitsEntry.value",
         "scheduler.OfferConstraints.RoleConstraintsEntry.key", "scheduler.OfferConstraints.RoleConstraintsEntry.value",
+        "Volume.Source.CSIVolume.StaticProvisioning.NodeStageSecretsEntry.key",
+        "Volume.Source.CSIVolume.StaticProvisioning.NodeStageSecretsEntry.value",
+        "Volume.Source.CSIVolume.StaticProvisioning.NodePublishSecretsEntry.key",
+        "Volume.Source.CSIVolume.StaticProvisioning.NodePublishSecretsEntry.value",
+        "Volume.Source.CSIVolume.StaticProvisioning.VolumeContextEntry.key",
+        "Volume.Source.CSIVolume.StaticProvisioning.VolumeContextEntry.value",
     ];
 
     /// <summary>Properties that a message does not have, because its record also serves a larger message.</summary>

@@ -49,7 +49,9 @@ public sealed class LaunchFieldTests
         ["the task's own container, in which a check runs"] = ["TaskInfo.HealthCheck", "TaskInfo.Check", "CommandInfo.HealthCheck"],
         ["the fetcher, which stays in the sandbox"] = ["CommandUri.OutputFile"],
         ["ContainerSupport, which refuses it"] =
-            ["ContainerImage.Appc", "DockerImage.Credential", "DockerImage.Config", "VolumeSource.Secret"],
+            ["ContainerImage.Appc", "DockerImage.Credential", "DockerImage.Config", "VolumeSource.Secret", "VolumeSource.CsiVolume"],
+        ["CsiVolumes, which refuses it"] = ["CsiCapability.Block"],
+        ["the claims, which keep a second writer out"] = ["CsiCapability.AccessMode"],
         ["the containerizers, which share no namespace of the machine"] = ["LinuxInfo.SharePidNamespace", "LinuxInfo.IpcMode"],
     };
 
@@ -66,7 +68,11 @@ public sealed class LaunchFieldTests
         "DockerInfo.Image", "DockerInfo.Network", "DockerInfo.Privileged", "DockerInfo.Parameters", "DockerInfo.VolumeDriver",
         "DockerInfo.Login", "Parameter.Key", "Parameter.Value", "Volume.ContainerPath", "Volume.HostPath", "Volume.Mode", "Volume.Image",
         "Volume.Source", "VolumeSource.DockerVolume", "VolumeSource.HostPath", "VolumeSource.SandboxPath", "VolumeSource.File",
-        "VolumeSource.CsiVolume", "DockerVolumeSource.DriverOptions", "HostPathSource.Path", "HostPathSource.MountPropagation",
+        "VolumeSource.Csi", "CsiVolume.PluginName", "CsiVolume.StaticProvisioning", "CsiProvisioning.VolumeId",
+        "CsiProvisioning.VolumeCapability", "CsiProvisioning.NodeStageSecrets", "CsiProvisioning.NodePublishSecrets",
+        "CsiProvisioning.VolumeContext", "CsiContextEntry.Key", "CsiContextEntry.Value", "CsiSecret.Key", "CsiSecret.Value",
+        "CsiCapability.Mount", "CsiMount.FsType", "CsiMount.MountFlags",
+        "DockerVolumeSource.DriverOptions", "HostPathSource.Path", "HostPathSource.MountPropagation",
         "MountPropagation.Mode", "SandboxPathSource.Type", "SandboxPathSource.Path", "LinuxInfo.CapabilityInfo",
         "LinuxInfo.BoundingCapabilities", "LinuxInfo.EffectiveCapabilities", "CapabilityInfo.Capabilities", "LinuxInfo.Seccomp",
         "SeccompInfo.ProfileName", "SeccompInfo.Unconfined",
@@ -98,7 +104,6 @@ public sealed class LaunchFieldTests
     [InlineData("VOLUME'source':{'docker_volume':{'name':'n','driver_options':{'parameter':[{'key':'o','value':'bind'}]}}}}]",
         "named-volume volume-opt")]
     [InlineData("VOLUME'source':{'host_path':{'path':'/a','mount_propagation':{'mode':'BIDIRECTIONAL'}}}}]", "unlisted")]
-    [InlineData("VOLUME'source':{'csi_volume':{}}}]", "unlisted")]
     [InlineData("VOLUME'source':{'type':'UNKNOWN'}}]", "unlisted")]
     [InlineData("VOLUME'image':{'type':'DOCKER'}}]", "unlisted")]
     [InlineData("'docker':{'image':'i','network':'USER'},'network_infos':[{'name':'container:a'}]", "network")]

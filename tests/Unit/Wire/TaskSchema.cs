@@ -71,6 +71,8 @@ internal static class TaskSchema
         "double" => Bytes.Double(row.Number, (int)value),
         "uint32" or "uint64" or "int64" => Bytes.Varint(row.Number, (ulong)(int)value),
         "map" => Bytes.Message(row.Number, Bytes.Text(1, "cpus"), Bytes.Message(2, Protobuf("Value.Scalar", value["cpus"]!))),
+        "secret map" => Bytes.Message(row.Number, Bytes.Text(1, "k"), Bytes.Message(2, Protobuf("Secret", value["k"]!))),
+        "text map" => Bytes.Message(row.Number, Bytes.Text(1, "k"), Bytes.Text(2, (string)value["k"]!)),
         _ when value is JsonObject => Bytes.Message(row.Number, Protobuf(row.Type, value)),
         _ => Bytes.Varint(row.Number, ulong.Parse(
             row.Type.Split(' ', '=').SkipWhile(word => word != (string)value!).ElementAt(1), CultureInfo.InvariantCulture)),

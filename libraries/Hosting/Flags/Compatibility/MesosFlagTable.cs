@@ -19,7 +19,7 @@ internal static class MesosFlagTable
         .. Honoured(Both,
             "advertise_ip advertise_port authenticate_http_readonly authenticate_http_readwrite|authenticate_http help hostname "
             + "hostname_lookup ip ip_discovery_command log_dir logging_level port quiet version work_dir"),
-        .. Honoured(Agent, "default_container_dns network_cni_config_dir network_cni_plugins_dir"),
+        .. Honoured(Agent, "csi_plugin_config_dir default_container_dns network_cni_config_dir network_cni_plugins_dir"),
         .. Honoured(Both, "domain"),
         .. Honoured(Master, "filter_gpu_resources require_agent_domain"),
         .. Honoured(Agent, "nvidia_gpu_devices"),
@@ -116,7 +116,7 @@ internal static class MesosFlagTable
         .. Refused(Agent, "enforce_container_ports?", "the agent does not check which ports a task listens on", "false"),
         .. Refused(Agent, "cgroups_net_cls_primary_handle cgroups_net_cls_secondary_handles",
             "the agent does not tag the packets of tasks"),
-        .. Refused(Agent, "csi_plugin_config_dir resource_provider_config_dir", "CSI plugins and resource providers are not supported"),
+        .. Refused(Agent, "resource_provider_config_dir", "resource providers are not supported, so no agent creates disks"),
         .. Refused(Agent, "default_container_info", "only an image can be a default; use --default_container_image"),
         .. Refused(Agent, "docker_ignore_runtime?", "an image's entry point and variables always apply", "false"),
         .. Refused(Agent, "docker_kill_orphans?", "the agent always removes its own orphaned containers, and no others", "true"),

@@ -1,0 +1,78 @@
+using System.Text.Json;
+using MesosOrleans.Api;
+using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Listings;
+using MesosOrleans.Flags;
+using MesosOrleans.Terminal;
+using static MesosOrleans.Cli.Reservations.ReservationFlags;
+
+namespace MesosOrleans.Cli.Reservations;
+
+/// <summary><c>mesos volumes claims</c> and <c>release</c>, which are about external volumes.</summary>
+internal static class ClaimCommands
+{
+    public const string Route = "v2/claims";
+
+    public static async Task List(FlagValues values, CancellationToken cancel)
+    {
+        AllowOnly(values, "the list of claims", Agent, Role);
+        using var master = new MasterHttp(values);
+        var claims = await Read(master, values, cancel);
+        if (values.Get(ClusterFlags.Json))
+        {
+            await Console.Out.WriteLineAsync(JsonSerializer.Serialize(claims, ApiJson.Of<HolderAnswer[]>()));
+            return;
+        }
+
+        var table = new TerminalTable(["VOLUME", "ACCESS", "MODE", "HOLDER", "ROLE", "HOST", "SINCE"]);
+        foreach (var one in claims)
+            table.Add(one.Volume, one.AccessMode, one.Writes ? "RW" : "RO", one.Holder, one.Role, one.Host, ApiJson.FormatTime(one.Since)!);
+
+        await Console.Out.WriteAsync(table.Render());
+    }
+
+    public static async Task Release(FlagValues values, string volume, Flag<bool> yes, CancellationToken cancel)
+    {
+        AllowOnly(values, "release", Agent, yes);
+        using var master = new MasterHttp(values);
+        var claims = Array.FindAll(await Read(master, values, cancel), claim => claim.Volume == volume);
+        if (claims is not [var first, ..])
+            throw new CliException($"there is no such claim on '{volume}'; 'mesos volumes claims' lists them");
+
+        if (claims.Any(claim => claim.AgentId != first.AgentId))
+        {
+            var agents = string.Join(", ", claims.Select(claim => $"{claim.AgentId} on {claim.Host}").Distinct());
+            throw new CliException($"several agents hold '{volume}'; choose one with --agent: {agents}");
+        }
+
+        if (!values.Get(yes)) await Confirm(first, cancel);
+
+        var path = $"{Route}?name={Uri.EscapeDataString(volume)}&agent_id={Uri.EscapeDataString(first.AgentId)}";
+        var answer = await master.Transport.Send(new(HttpMethod.Delete, path, null), cancel);
+        var text = values.Get(ClusterFlags.Json) ? answer.Text : TerminalText.Escape(answer.Read<MessageAnswer>().Message);
+        await Console.Out.WriteLineAsync(text);
+    }
+
+    /// <summary>The cluster may have forgotten a holder's agent, so <c>--agent</c> is compared with the claims themselves.</summary>
+    private static async Task<HolderAnswer[]> Read(MasterHttp master, FlagValues values, CancellationToken cancel)
+    {
+        var answer = await master.Get(Route, cancel);
+        var claims = answer.Read<HolderAnswer[]>().ToList();
+        if (values.Get(Role) is { } role) claims = claims.FindAll(claim => claim.Role == role);
+        if (values.Get(Agent) is not { } agent) return [.. claims];
+
+        var whole = claims.FindAll(claim => claim.AgentId == agent || claim.Host.Equals(agent, StringComparison.OrdinalIgnoreCase));
+        return [.. whole.Count > 0 ? whole : PartialId.Matches(claims, claim => claim.AgentId, agent)];
+    }
+
+    private static async Task Confirm(HolderAnswer claim, CancellationToken cancel)
+    {
+        await Console.Error.WriteAsync(TerminalText.Escape(
+            $"{claim.Holder} on {claim.Host} holds '{claim.Volume}'. If that machine still writes, a second writer can destroy the data. "
+            + "Is it off, or has it unmounted the volume? [y/N] "));
+        var answer = await Task.Run(Console.In.ReadLine, cancel).WaitAsync(cancel);
+        if (Console.IsInputRedirected || answer is null) await Console.Error.WriteLineAsync();
+        if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+            throw new CliException("nothing was released; answer y, or give --yes");
+    }
+}
