@@ -165,8 +165,7 @@ internal sealed class OperationRules(VolumeContext context, OperationTable opera
         var step = OperationText.Of(operation.Step);
         if (HelperSides.Next(operation) is null) return $"It has passed its time limit while {step}. Raise backup.timeLimitSeconds.";
 
-        var reason = operations.Misfits.GetValueOrDefault(operation.Id, "no agent that it needs has made an offer");
-        return $"It has waited {OfferTimeout.TotalMinutes} minutes for room for {step}: {reason}.";
+        return $"It has waited {OfferTimeout.TotalMinutes} minutes before {step}: {operations.DescribeWait(operation)}.";
     }
 
     private void Begin(VolumeOperation operation)

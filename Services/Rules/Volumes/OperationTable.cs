@@ -28,6 +28,14 @@ internal sealed class OperationTable
     /// <summary>Why an operation has not got an offer that it could use, by its ID.</summary>
     public Dictionary<string, string> Misfits { get; } = [];
 
+    public string DescribeWait(VolumeOperation operation) => Misfits.GetValueOrDefault(operation.Id) ?? HelperSides.Next(operation) switch
+    {
+        HelperSide.Source or HelperSide.Beside => $"the agent on {operation.Source?.Host} has offered no room",
+        _ when operation is { Target: not null } or { Request.AgentId: not null } => "the target agent has offered no room",
+        _ when operation.Request.Kind == VolumeOperationKind.Move => "no other agent has offered room",
+        _ => "no agent has offered room",
+    };
+
     public VolumeOperation? Find(string id) => _all.GetValueOrDefault(id);
 
     public IEnumerable<VolumeOperation> ActiveOn(string service, int number) =>

@@ -145,7 +145,7 @@ internal sealed class VolumeBook : IWorkload
         if (operation.State != VolumeOperationState.Running) return "its tasks have not ended yet";
         if (_context.Recovery.ExclusiveHold is { } hold) return hold;
         if (operation.Steps.IsEmpty) return _rules.BlockerOf(operation) is { } other ? $"operation {other.Id} comes first" : null;
-        if (HelperSides.Next(operation) is not null) return _operations.Misfits.GetValueOrDefault(operation.Id, "it needs an offer");
+        if (HelperSides.Next(operation) is not null) return _operations.DescribeWait(operation);
 
         var isWaiting = operation.PausedAt is not null && operation.Helpers.LastOrDefault()?.State is null or TaskState.Staging;
         return isWaiting ? "the tasks that use the volume have not ended yet" : null;

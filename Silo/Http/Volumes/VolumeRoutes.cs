@@ -44,7 +44,7 @@ internal sealed class VolumeRoutes(MarathonRequest request)
         {
             ("GET", []) => Json(await List(service)),
             ("GET", [var id]) => Json(VolumeAnswers.Of(await Find(id))),
-            ("DELETE", [var id]) => Answer(await _volumes.CancelOperation(id, request.Principal), StatusCodes.Status200OK),
+            ("DELETE", [var id]) => await Cancel(id),
             ("POST", [_, .., var number, var kind]) => await Start(IdOf(request.Parts[..^2]), number, kind),
             _ => throw request.NoRoute(),
         };
@@ -124,6 +124,13 @@ internal sealed class VolumeRoutes(MarathonRequest request)
         await _scheduler.Ask(_ => _volumes.FindOperation(id)) is { } found && _access.Shows(request.Principal, found.Owner)
             ? found
             : throw ApiException.NotFound("Volume operation", id);
+
+    private async Task<IResult> Cancel(string id)
+    {
+        if (await _scheduler.Ask(_ => _volumes.FindOperation(id)) is { } found) _scheduler.RefuseIfHidden(found.Owner);
+
+        return Answer(await _volumes.CancelOperation(id, request.Principal), StatusCodes.Status200OK);
+    }
 
     private async Task<IResult> Start(string id, string number, string kindName)
     {

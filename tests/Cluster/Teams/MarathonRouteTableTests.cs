@@ -16,7 +16,13 @@ public sealed partial class MarathonRouteTableTests
             from match in Case().Matches(File.ReadAllText(file))
             from method in match.Groups["method"].Captures
             from path in Paths(match.Groups["parts"].Value)
-            let root = resource switch { "deployment" => "(deployments|queue)", "authority" => "ca", _ => resource + "s" }
+            let root = resource switch
+            {
+                "deployment" => "(deployments|queue)",
+                "authority" => "ca",
+                "volume" => "volume-operations",
+                _ => resource + "s",
+            }
             select $"^{method} /v2/{root}(/JOB)?{path}$").ToList();
 
         Assert.Contains(routes, route => route.EndsWith("/resume$", StringComparison.Ordinal));

@@ -71,11 +71,19 @@ public sealed partial class RightsTableTests : IAsyncDisposable
             ("APP", "orders/db"), ("GROUP", "orders"), ("JOB", "orders"), ("RUN", "1"), ("DEPLOYMENT", stuck), ("ROLE", "shop"),
             ("TASK", (await shop.Tasks("orders/db"))[0]), ("FRAMEWORK", (string)framework["id"]!), ("AGENT", (string)agent["id"]!),
             ("HOST", "127.0.0.1"), ("CONTAINER", container), ("VICTIM", container), ("SESSION", "ended"), ("KIND", "service"),
-            ("POD", "orders/pod"),
+            ("POD", "orders/pod"), ("NUMBER", "0"), ("VERB", "move"), ("MOVE", await StartMove()),
             ("VOLUME", volume.ToJsonString()), ("SPACE", space.ToJsonString()),
             ("VERSION", (string)(await shop.Get("apps/orders/db/versions"))["versions"]![0]!),
         }.ToDictionary();
         Assert.Equal(200, (await Send(Rows.Single(row => row.Request == "LAUNCH_NESTED_CONTAINER_SESSION"), "shop", _names)).Status);
+    }
+
+    /// <summary>The move waits, because there is no other agent.</summary>
+    private async Task<string> StartMove()
+    {
+        var volume = "'container':{'volumes':[{'containerPath':'data','persistent':{'size':8}}]}";
+        await _teams.Api("ops").Deploy("PUT apps/orders/files", TeamCluster.Work("shop", volume), 201);
+        return (string)JsonNode.Parse((await _teams.Send("ops", "POST", "/v2/volume-operations/orders/files/0/move")).Text)!["id"]!;
     }
 
     private async Task TableIsComplete()
@@ -99,7 +107,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
     {
         await _teams.Use(example.Acls);
         var (table, names) = (new RightsTable(example.Acls), new Dictionary<string, string>(_names));
-        foreach (var key in makesChanges ? "APP POD GROUP JOB DEPLOYMENT ROLE FRAMEWORK AGENT HOST VICTIM TASK".Split(' ') : [])
+        foreach (var key in makesChanges ? "APP POD GROUP JOB DEPLOYMENT ROLE FRAMEWORK AGENT HOST VICTIM TASK MOVE".Split(' ') : [])
         {
             names[key] = key == "APP" ? "spare/app" : key == "POD" ? "spare/pod" : "spare";
         }
@@ -183,7 +191,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
         && Regex.IsMatch(text, $@"\b(classified|shop|{TeamCluster.ShopUser}{(NamesWork(row) ? "" : "|orders")})(\b|_)");
 
     private static bool NamesWork(RightsRow row) =>
-        row.Route is "/ui/groups/GROUP" || row.Route.Split('/', ':').Intersect(["APP", "POD", "JOB", "TASK"]).Any();
+        row.Route is "/ui/groups/GROUP" || row.Route.Split('/', ':').Intersect(["APP", "POD", "JOB", "TASK", "MOVE"]).Any();
 
     private async Task<(int Status, string Text)> Send(RightsRow row, string? caller, Dictionary<string, string> names)
     {

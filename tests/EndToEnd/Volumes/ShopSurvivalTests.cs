@@ -7,8 +7,9 @@ namespace MesosOrleans.Tests.EndToEnd.Volumes;
 
 public sealed class ShopSurvivalTests
 {
-    /// <summary>All processes of this machine end with its first one.</summary>
-    private static readonly string[] Mortal = ["unshare", "--pid", "--fork", "--kill-child", "--mount-proc"];
+    /// <summary>All processes of this machine end with its first one, whose debugger's pipes nothing would remove.</summary>
+    private static readonly string[] Mortal =
+        ["env", "DOTNET_EnableDiagnostics=0", "unshare", "--pid", "--fork", "--kill-child", "--mount-proc"];
 
     private int _acknowledged;
 

@@ -189,7 +189,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         }
 
         await Mesos.Refused("does not exist", "volumes backups mine", "bob");
-        await Mesos.Refused("does not exist", $"volumes cancel {operation}", "bob");
+        await Mesos.Refused("Not authorized", $"volumes cancel {operation}", "bob");
         await Mesos.Refused("has no 'backup'", "volumes restore thief#0 --from=mine#0", "bob");
         await Mesos.Refused("backup-key", "service run -", "bob", Service("thief", Idle, _cluster.Backup("mine", "stop: false")));
         Assert.Empty((await Mesos.Json("volumes operations", "bob")).AsArray());
