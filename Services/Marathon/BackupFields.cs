@@ -36,11 +36,13 @@ internal static class BackupFields
     }
 
     public static JsonObject? Write(BackupPolicy? policy) => policy is null ? null : Fields(
-        ("cron", policy.Cron), ("timeZone", policy.Cron is null ? null : policy.TimeZone), ("repository", policy.Repository),
+        ("cron", policy.Cron), ("timeZone", ZoneOf(policy)), ("repository", policy.Repository),
         ("passwordSecret", policy.PasswordSecret), ("env", Write(policy.Env)), ("secretEnv", Write(policy.SecretEnv)),
         ("keep", Fields([.. policy.Keep.Select(one => (one.Period, (JsonNode?)one.Count))])),
         ("stop", policy.StopsCopy), ("before", policy.Before), ("after", policy.After),
         ("mem", policy.Mem), ("timeLimitSeconds", policy.TimeLimitSeconds));
+
+    private static string? ZoneOf(BackupPolicy policy) => policy.Cron is null ? null : policy.TimeZone;
 
     private static JsonObject? Write(ImmutableArray<Label> variables) =>
         variables.IsEmpty ? null : Fields([.. variables.Select(one => (one.Key, (JsonNode?)one.Value))]);

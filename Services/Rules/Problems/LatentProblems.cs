@@ -2,7 +2,7 @@ using MesosOrleans.Api;
 
 namespace MesosOrleans.Services;
 
-/// <summary>The problems of a service whose copies look well: its clients fail, what it uses is gone, or a restart or backup fails.</summary>
+/// <summary>The problems of a service whose copies look well: with its clients, what it uses, a restart or its backups.</summary>
 internal sealed class LatentProblems(ProblemFacts facts)
 {
     public IEnumerable<Problem> Of(ServiceStatus service)

@@ -137,8 +137,8 @@ pattern() { printf %s "$1" | sed 's/[][*?\\]/\\&/g'; }
 field() { { grep -o "\"$1\":\"[^\"]*\"" || true; } | cut -d '"' -f 4; }
 
 list() {
-    restic snapshots --no-lock --json --host "$MESOS_BACKUP_NAME" > snapshots
-    paste -d ' ' <(field time < snapshots) <(field short_id < snapshots) | tail -n 200 > result
+    restic snapshots --no-lock --json --host "$MESOS_BACKUP_NAME" > found
+    paste -d ' ' <(field time < found) <(field short_id < found) | tail -n 200 > result
 }
 
 prune() {
@@ -151,7 +151,9 @@ prune() {
 
 restore() {
     local index id path options=(--no-lock --verify)
-    restic snapshots --no-lock --json --host "$MESOS_BACKUP_NAME" "$MESOS_BACKUP_ID" > snapshot 2> problem || fail "$(head -n 1 problem)"
+    if ! restic snapshots --no-lock --json --host "$MESOS_BACKUP_NAME" "$MESOS_BACKUP_ID" > snapshot 2> problem; then
+        fail "$(head -n 1 problem)"
+    fi
     id="$(field short_id < snapshot)"
     [ -n "$id" ] || fail "the repository has no backup '$MESOS_BACKUP_ID' of $MESOS_BACKUP_NAME"
     [ "$(field hostname < snapshot)" = "$MESOS_BACKUP_NAME" ] || fail "backup $id is of $(field hostname < snapshot): name that with --from"
@@ -257,7 +259,7 @@ report_manifest() {
 
 percent() {
     local last
-    last="$({ tail -c 200 progress 2> /dev/null | grep -o '[0-9]*%' || true; } | tail -n 1)"
+    last="$(tail -c 200 progress 2> /dev/null | grep -o '[0-9]*%' | tail -n 1)" || true
     last="${last%\%}"
     exit "${last:-0}"
 }
@@ -270,7 +272,7 @@ case "$1" in
     prepare | save | prune | list | restore)
         need restic
         trap 'rm -rf "$RESTIC_CACHE_DIR"' EXIT
-        [ "$1" != save ] && [ "$1" != restore ] || find_volumes
+        [[ ! "$1" =~ ^(save|restore)$ ]] || find_volumes
         "${1/prepare/open_repository}"
         ;;
     send-live | send-final | receive-live | receive-final)
