@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using System.Threading.Channels;
 using MesosOrleans.Exec;
 using MesosOrleans.Protocol;
 
@@ -13,18 +14,21 @@ namespace MesosOrleans.AgentHost.Volumes.Helpers;
 /// </summary>
 internal sealed class HelperDoor : IDisposable
 {
-    private static readonly TimeSpan SecretTimeout = TimeSpan.FromSeconds(10);
+    /// <summary>The task sends its secret at once, so a flood of silent connections only pushes out other silent ones.</summary>
+    private const int MaxUnproven = 256;
 
     /// <summary>A client that has gone silent must not keep a copy stopped.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(10);
 
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly Channel<Socket> _proven = Channel.CreateUnbounded<Socket>();
     private readonly TimeProvider _time;
 
     public HelperDoor(TimeProvider time)
     {
         _time = time;
         _listener.Start();
+        _ = Listen();
     }
 
     public string Secret { get; } = VolumeHelper.NewToken();
@@ -39,15 +43,9 @@ internal sealed class HelperDoor : IDisposable
     {
         try
         {
-            while (true)
-            {
-                var socket = await _listener.AcceptSocketAsync(cancel);
-                if (await ShowsSecret(socket)) return socket;
-
-                socket.Dispose();
-            }
+            return await _proven.Reader.ReadAsync(cancel);
         }
-        catch (Exception e) when (e is SocketException or InvalidOperationException or OperationCanceledException)
+        catch (Exception e) when (e is ChannelClosedException or OperationCanceledException)
         {
             return null;
         }
@@ -65,18 +63,47 @@ internal sealed class HelperDoor : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
+    private async Task Listen()
+    {
+        List<(Socket Socket, Task Check)> unproven = [];
+        try
+        {
+            while (true)
+            {
+                var socket = await _listener.AcceptSocketAsync();
+                unproven.RemoveAll(one => one.Check.IsCompleted);
+                unproven.Add((socket, Check(socket)));
+                if (unproven.Count <= MaxUnproven) continue;
+
+                unproven[0].Socket.Dispose();
+                unproven.RemoveAt(0);
+            }
+        }
+        catch (Exception e) when (e is SocketException or InvalidOperationException)
+        {
+            // The task has ended.
+            _proven.Writer.Complete();
+            unproven.FindAll(one => !one.Check.IsCompleted).ForEach(one => one.Socket.Dispose());
+            while (_proven.Reader.TryRead(out var unused)) unused.Dispose();
+        }
+    }
+
+    private async Task Check(Socket socket)
+    {
+        if (!await ShowsSecret(socket) || !_proven.Writer.TryWrite(socket)) socket.Dispose();
+    }
+
     private async Task<bool> ShowsSecret(Socket socket)
     {
         var expected = Encoding.ASCII.GetBytes(Secret + "\n");
         var shown = new byte[expected.Length];
-        using var timeout = new CancellationTokenSource(SecretTimeout, _time);
         try
         {
             await using var stream = new NetworkStream(socket, ownsSocket: false);
-            await stream.ReadExactlyAsync(shown, timeout.Token);
+            await stream.ReadExactlyAsync(shown);
             return CryptographicOperations.FixedTimeEquals(shown, expected);
         }
-        catch (Exception e) when (e is IOException or OperationCanceledException)
+        catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
             return false;
         }

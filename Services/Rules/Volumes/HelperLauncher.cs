@@ -66,7 +66,7 @@ internal sealed class HelperLauncher(VolumeContext context, OperationTable opera
     private static TaskSetup SetupOfSource(VolumeOperation operation, CopyState copy, OfferPool pool)
     {
         var policy = operation.Request.Policy;
-        var task = copy.Task.Containers.FirstOrDefault()?.TaskId ?? copy.Task.Id;
+        var task = copy.Task.Containers.FirstOrDefault(one => one.Role == PodRole.Main)?.TaskId ?? copy.Task.Id;
         var helper = new VolumeHelper
         {
             IsExclusive = IsExclusive(operation, copy),

@@ -104,6 +104,7 @@ internal static class HelperTasks
         }
 
         yield return new("MESOS_VOLUME_COUNT", $"{service.Definition.Volumes.Length}");
+        yield return new("MESOS_ARCHIVE_TOP", GroupVolumes.IsHolder(service.Definition) ? SharedMount.DataDirectory : ".");
         yield return new("MESOS_LAST_RESULT", operation.Result ?? "");
         if (request.Policy is not { } policy) yield break;
 

@@ -12,7 +12,7 @@ fail() {
     exit 1
 }
 
-need() { command -v "$1" > /dev/null || fail "$1 is not installed on this machine: run 'apt-get install $1' there"; }
+need() { type -P "$1" > /dev/null || fail "$1 is not installed on this machine: run 'apt-get install $1' there"; }
 
 # Sets "volumes" to the directories with the data, and "names" to their container paths.
 find_volumes() {
@@ -34,9 +34,12 @@ connect() {
     [ "$answer" = ok ] || fail "$answer"
 }
 
-# Moves the entries of a directory into a volume. lift DIRECTORY VOLUME
+# Moves the entries of a directory into a volume, which also gets its mode and owner. lift DIRECTORY VOLUME
 lift() {
     local entry mode
+    [ "$EUID" != 0 ] || chown --reference="$1" "$2"
+    chmod --reference="$1" "$2"
+    chmod u+rwx "$2"
     chmod u+rwx "$1"
     while IFS= read -r -d '' entry; do
         if [ -d "$entry" ] && [ ! -L "$entry" ] && [ ! -w "$entry" ]; then
@@ -60,7 +63,7 @@ flush() { sync -f "${volumes[@]}"; }
 tar_options=(--numeric-owner --sparse --acls --xattrs --xattrs-include='*')
 
 export_archive() {
-    local index code=0 members=(-C "${volumes[0]}" --exclude=./lost+found .)
+    local index code=0 members=(-C "${volumes[0]}/$MESOS_ARCHIVE_TOP" --exclude=./lost+found .)
     if [ "${#volumes[@]}" -gt 1 ]; then
         mkdir archive
         members=(-C archive --no-wildcards)
@@ -78,7 +81,7 @@ export_archive() {
 # GNU tar refuses names with "..", takes the slash off absolute ones, and makes links that lead outside only after all files.
 unpack() {
     local last
-    last="$(tar --extract --preserve-permissions --no-overwrite-dir "${tar_options[@]}" --verbose --block-number --file=- -C "$1" <&3 \
+    last="$(tar --extract --preserve-permissions "${tar_options[@]}" --verbose --block-number --file=- -C "$1" <&3 \
         | tail -n 1)"
     [[ "$last" == *": ** Block of NULs **" ]] || fail "the archive is cut off"
     [ "$(tr -d '\0' <&3 | wc -c)" = 0 ] || fail "more data follows the end of the archive"
@@ -88,7 +91,8 @@ import_archive() {
     local index part
     connect 120
     if [ "${#volumes[@]}" = 1 ]; then
-        unpack "${volumes[0]}"
+        mkdir -p "${volumes[0]}/$MESOS_ARCHIVE_TOP"
+        unpack "${volumes[0]}/$MESOS_ARCHIVE_TOP"
         flush
         return
     fi
@@ -103,6 +107,15 @@ import_archive() {
     done
     rmdir "${volumes[0]}/$staging" 2> /dev/null || fail "the archive has other entries at its top than the volumes ${names[*]}"
     flush
+}
+
+# restic repeats a URL that it cannot parse, with its password.
+restic() {
+    local code=0
+    command restic "$@" 2> "$sandbox/restic-errors" || code=$?
+    sed 's#://.*@#://***@#' "$sandbox/restic-errors" >&2
+    rm "$sandbox/restic-errors"
+    return "$code"
 }
 
 open_repository() {
@@ -186,16 +199,19 @@ relay() {
 
 # The receiver asks its own rsync for the server's arguments, and takes none from the sender. receive VOLUME OPTION...
 receive() {
-    local words code=0
+    local words
     rsync "${rsync_options[@]}" "${@:2}" --rsh="bash $0 note-arguments" "$1/" peer:. > /dev/null 2>&1 || true
     mapfile -d '' words < arguments
     # The sender starts only when the copy has ended, which may take its whole grace period.
     connect 3600
-    (cd "$1" && exec "${words[@]}" <&3 >&3) || code=$?
+    (cd "$1" && exec "${words[@]}" <&3 >&3)
+}
+
+# The sender has both sides' errors, so its failure should be the one that the scheduler hears first.
+let_sender_report() {
+    local code=$?
     exec 3>&-
-    # The sender has both sides' errors, so its failure should be the one that the scheduler hears first.
-    [[ "$code" =~ ^(0|23|24)$ ]] || sleep 5
-    return "$code"
+    [ "$code" = 0 ] || sleep 5
 }
 
 # Files change and vanish under the live pass, which rsync reports as 23 and 24.
@@ -277,6 +293,7 @@ case "$1" in
         ;;
     send-live | send-final | receive-live | receive-final)
         need rsync
+        [[ "$1" != receive-* ]] || trap let_sender_report EXIT
         find_volumes
         "${1/-/_}"
         ;;

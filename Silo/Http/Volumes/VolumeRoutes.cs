@@ -160,12 +160,12 @@ internal sealed class VolumeRoutes(MarathonRequest request)
         if (!registry.Slaves.Any(agent => agent.Id == new SlaveId(id))) throw ApiException.NotFound("Agent", id);
     }
 
-    /// <summary>Another service's repository counts only for somebody who may change that service, and so could read its data.</summary>
+    /// <summary>A policy chooses a helper's variables and secrets, so another owner's could run its code as this one.</summary>
     private async Task<BackupPolicy> PolicyOf(ServiceDefinition service, string? from)
     {
         var id = from is null ? service.Id : ServiceIds.Root + from.Split('#')[0];
         var other = (await _scheduler.Ask(grain => grain.Read(id))).Services.FirstOrDefault()?.Definition;
-        var isOwn = other is not null && _access.Shows(request.Principal, other) && _access.Owns(request.Principal, other.Task);
-        return (isOwn ? other!.Backup : null) ?? service.Backup ?? throw NoPolicy(service);
+        var hasSameOwner = other is not null && _access.OwnerOf(other.Task) == _access.OwnerOf(service.Task);
+        return (hasSameOwner ? other!.Backup : null) ?? service.Backup ?? throw NoPolicy(service);
     }
 }

@@ -28,7 +28,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
 
     [Theory]
     [InlineData("ada", "user: daemon, role: shop,", "chown -R daemon: .")]
-    [InlineData("admin", "user: root, role: shop,", "chown -h 1234:5678 tree/file inside tree")]
+    [InlineData("admin", "user: root, role: shop,", "chown -h 1234:5678 . tree/file inside tree; chmod 2770 .")]
     public async Task Each_way_of_copying_keeps_owners_links_and_awkward_names(string user, string owner, string chown)
     {
         var name = $"all-{user}";
@@ -91,7 +91,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
             """);
         await _cluster.Shell($"mkdir -m 700 {victim}; echo safe > {victim}/file; python3 archives.py; head -c 1024 plain.tar > cut.tar");
         await _cluster.Shell("gzip -k plain.tar; cat plain.tar plain.tar > twice.tar; yes | head -c 20000 > text.tar");
-        var untouched = await Describe(victim) + await _cluster.Shell($"stat -c %a {victim}");
+        var untouched = await Describe(victim);
 
         await Mesos.Refused("gzip -dc", "volumes import guarded#0 < plain.tar.gz");
         await Mesos.Refused("0 bytes", "volumes import guarded#0 < /dev/null");
@@ -106,7 +106,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         foreach (var archive in new[] { "absolute", "symlink", "chain", "hardlink", "mode" })
         {
             await Mesos.Try($"volumes import guarded#0 < {archive}.tar");
-            Assert.Equal(untouched, await Describe(victim) + await _cluster.Shell($"stat -c %a {victim}"));
+            Assert.Equal(untouched, await Describe(victim));
         }
     }
 
@@ -160,6 +160,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         await _cluster.Shell($"cd '{volume}'; rm broken; echo private > unreadable; chmod 600 unreadable");
         await Mesos.Refused("permission denied", "volumes backup frail#0", "ada");
         Assert.Empty((await Mesos.Json("volumes backups frail#0 --refresh", "ada")).AsArray());
+        await Mesos.Refused("unreadable", "volumes move frail#0", "ada");
 
         await _cluster.Shell($"rm '{volume}/unreadable' '{volume}/after'");
         await _cluster.Ada("volumes backup frail#0");
@@ -170,7 +171,28 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         Directory.Move($"{_cluster.Shared}/frail", $"{_cluster.Shared}/frail-away");
         await Mesos.Refused("unable to open config file", "volumes backup frail#0", "ada");
         Assert.False(Directory.Exists($"{_cluster.Shared}/frail"));
-        Assert.DoesNotContain("open sesame", Mesos.Transcript, StringComparison.Ordinal);
+
+        await _cluster.Ada("secret set backup-url", "rest:http://ada:hun%ter2@127.0.0.1:1/frail");
+        const string ByUrl = "backup: {secretEnv: {RESTIC_REPOSITORY: backup-url}, passwordSecret: backup-key, stop: false},";
+        await _cluster.Ada("service run -", Service("frail", Idle, ByUrl));
+        await Mesos.Refused("invalid URL escape", "volumes backup frail#0", "ada");
+        Assert.DoesNotMatch("open sesame|hun%ter2", Mesos.Transcript);
+    }
+
+    [Fact]
+    public async Task The_commands_of_a_pods_backup_run_in_its_main_container()
+    {
+        await _cluster.Ada("service run -", $$$"""
+            { id: pod, {{{_cluster.Backup("pod", "before: 'touch data/dump'")}}} volumes: [{name: data, persistent: {size: 8}}],
+              containers: [
+                {name: setup, lifecycle: {role: init}, exec: {command: {shell: 'true'}}, resources: {cpus: 0.1, mem: 32}},
+                {name: db, exec: {command: {shell: {{{Idle}}} }}, resources: {cpus: 0.1, mem: 32},
+                 volumeMounts: [{name: data, mountPath: data}]}] }
+            """);
+
+        await _cluster.Ada("volumes backup pod#0");
+
+        Assert.Contains("./dump", await _cluster.Ada("volumes export pod#0 | tar t"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -192,6 +214,9 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         await Mesos.Refused("Not authorized", $"volumes cancel {operation}", "bob");
         await Mesos.Refused("has no 'backup'", "volumes restore thief#0 --from=mine#0", "bob");
         await Mesos.Refused("backup-key", "service run -", "bob", Service("thief", Idle, _cluster.Backup("mine", "stop: false")));
+
+        // An operator's request must not run one team's variables as another team's user either.
+        await Mesos.Refused("has no 'backup'", "volumes backups thief#0 --from=mine#0");
         Assert.Empty((await Mesos.Json("volumes operations", "bob")).AsArray());
         Assert.Matches(@"ada .*volume-operations/mine/0/export", await Mesos.Run("audit"));
         Assert.Matches(@"bob .*volume-operations/mine/0/move", await Mesos.Run("audit"));
@@ -221,6 +246,11 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         await Eventually.Holds("the web server has followed", () =>
             File.ReadAllText($"{moved.Directory}/files/hosts").Contains(moved.Host));
         Assert.Equal([host, OtherThan(host)], await File.ReadAllLinesAsync($"{moved.Directory}/files/hosts"));
+
+        // The archive of a shared volume has what its users see.
+        Assert.Equal("./\n./hosts", (await _cluster.Ada("volumes export gallery/photos.volume#0 | tee photos.tar | tar t")).Trim());
+        await _cluster.Ada("volumes import gallery/photos.volume#0 < photos.tar");
+        Assert.Equal(host, (await File.ReadAllLinesAsync($"{(await _cluster.Copy("gallery/photos.volume")).Directory}/files/hosts"))[0]);
     }
 
     [Fact]
@@ -245,6 +275,6 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
     /// <summary>Each entry with its type, mode, owner and link, and each file with its time, its number of names and its content.</summary>
     private Task<string> Describe(string directory) => _cluster.Shell($$"""
         cd '{{directory}}'
-        { find . -mindepth 1 -printf '%p %y %m %U:%G %l\n' -type f -printf '%p %n %Ts\n' -exec sha256sum {} +; } | LC_ALL=C sort
+        { find . -printf '%p %y %m %U:%G %l\n' -type f -printf '%p %n %Ts\n' -exec sha256sum {} +; } | LC_ALL=C sort
         """);
 }
