@@ -97,7 +97,8 @@ internal sealed class SchedulerMachine
         }
 
         HashSet<string> away = [.. Services.UnreachableAgents, .. Jobs.UnreachableAgents, .. _recovery.Unseen];
-        var agents = _recovery.Awaited.Union(Services.AgentsToInspect).Union(Jobs.AgentsToInspect).Union(_facts?.Successors(away) ?? []);
+        var agents = _recovery.Awaited.Union(Services.AgentsToInspect).Union(Volumes.Marks.AgentsToInspect).Union(Jobs.AgentsToInspect)
+            .Union(_facts?.Successors(away) ?? []);
         return _pacing.Begin(new(ListsAll, Services.NeedsQuota, [.. agents]) { Opened = Volumes.DrainedAgentsInUse() }, now);
     }
 

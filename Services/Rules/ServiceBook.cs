@@ -133,6 +133,7 @@ internal sealed class ServiceBook : IWorkload
         foreach (var agent in facts.Inspected)
         {
             _orphans.Verify(agent, facts.AskedAt);
+            Volumes.Marks.Verify(agent);
         }
     }
 

@@ -154,7 +154,7 @@ internal sealed record CopyRecord
     [Id(15)]
     public DateTimeOffset? ScaledVersion { get; init; }
 
-    /// <summary>The copy has switched to or from these volumes, and no offer has shown yet that their marks say so.</summary>
+    /// <summary>The copy has switched to or from these volumes, and their agent has not shown yet that their marks say so.</summary>
     [Id(16)]
     public bool HasOldMarks { get; init; }
 }

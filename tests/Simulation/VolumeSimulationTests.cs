@@ -40,6 +40,9 @@ public sealed class VolumeSimulationTests
     [Fact]
     public void A_full_disk_makes_no_volume_without_its_mark() => Search(471, 1);
 
+    [Fact]
+    public void The_old_volume_is_marked_only_when_the_new_one_has_lost_its_mark() => Search(694, 1);
+
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {

@@ -49,6 +49,7 @@ internal sealed class CopyLauncher(ServiceTable table, string defaultUser)
             AgentSession = offer.SlaveEpoch.Number,
             Resources = placement.Resources,
             HasReachedAgent = former is { Record.HasReachedAgent: true },
+            HasOldMarks = former is { Record.HasOldMarks: true },
         });
     }
 

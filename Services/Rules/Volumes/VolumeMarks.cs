@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.Slaves;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
@@ -17,11 +18,14 @@ internal sealed class VolumeMarks(VolumeContext context, string principal)
 
     private const long SizeMilli = 1000;
 
-    private readonly HashSet<CopyState> _switched = [.. context.Table.Copies.Values.Where(copy => copy.Record.HasOldMarks)];
+    private readonly HashSet<string> _switched =
+        [.. context.Table.Copies.Values.Where(copy => copy.Record.HasOldMarks).Select(copy => copy.Task.InstanceId)];
 
-    /// <summary>The volumes that wait for an offer from their agent. An agent that is away is not waited for.</summary>
+    /// <summary>The volumes that wait for an offer from their agent. Old ones on an agent that is away do not.</summary>
     public IEnumerable<ServiceTask> Pending => Switched().Select(copy => copy.Task)
         .Concat(OldOnes().Select(orphan => orphan.Task).Where(task => context.Agents.IsListed(task.AgentId)));
+
+    public IEnumerable<string> AgentsToInspect => Switched().Select(copy => copy.Task.AgentId);
 
     public static string IdOf(string instance, string mark) => $"{instance}#{mark}";
 
@@ -47,18 +51,25 @@ internal sealed class VolumeMarks(VolumeContext context, string principal)
         pool.Apply(OfferOperation.Create(volume), Resources.Of(reserved), Resources.Of(volume));
     }
 
-    public void Watch(CopyState switched) => _switched.Add(switched);
+    public void Watch(CopyState switched) => _switched.Add(switched.Task.InstanceId);
+
+    /// <summary>Only the agent's whole view shows that a mark is gone. The order to destroy it can be lost, or fail.</summary>
+    public void Verify(SlaveView agent)
+    {
+        if (_switched.Count == 0 || !agent.Operations.All(operation => operation.HasOutcome)) return;
+
+        var present = agent.Total.Volumes.List.Select(volume => volume.Disk!.Persistence!.Id).ToHashSet();
+        foreach (var copy in Switched().Where(copy => present.Contains(copy.Task.VolumeIds[0])))
+        {
+            context.Table.Put(copy, copy.Record with { HasOldMarks = present.Contains(IdOf(copy.Task.InstanceId, Filling)) });
+            context.Table.Turn.Revive |= !copy.Record.HasOldMarks;
+        }
+    }
 
     /// <summary>Call this before copies are launched, so that a mark goes before its volumes are written to.</summary>
     public void Offer(OfferPool pool)
     {
         if (pool.Left.Volumes.IsEmpty) return;
-
-        foreach (var copy in Switched().Where(copy => Has(pool, copy.Task.VolumeIds[0])).ToList())
-        {
-            context.Table.Put(copy, copy.Record with { HasOldMarks = Has(pool, IdOf(copy.Task.InstanceId, Filling)) });
-            context.Table.Turn.Revive = true;
-        }
 
         foreach (var mark in pool.Left.Volumes.List.Where(volume => Is(volume, Filling) && IsOfCopy(volume)))
         {
@@ -76,10 +87,10 @@ internal sealed class VolumeMarks(VolumeContext context, string principal)
     private bool IsOfCopy(Resource volume) =>
         volume.Disk!.Persistence!.Principal == principal && context.Table.Copies.ContainsKey(VolumeMatcher.OwnerOf(volume)!);
 
-    private HashSet<CopyState> Switched()
+    private List<CopyState> Switched()
     {
-        _switched.RemoveWhere(copy => !copy.Record.HasOldMarks || context.Table.Copies.GetValueOrDefault(copy.Task.InstanceId) != copy);
-        return _switched;
+        _switched.RemoveWhere(instance => context.Table.Copies.GetValueOrDefault(instance)?.Record.HasOldMarks != true);
+        return [.. _switched.Select(instance => context.Table.Copies[instance])];
     }
 
     private IEnumerable<CopyRecord> OldOnes() => context.Orphans.All.Where(orphan => orphan.HasOldMarks);
