@@ -43,6 +43,9 @@ public sealed class VolumeSimulationTests
     [Fact]
     public void The_old_volume_is_marked_only_when_the_new_one_has_lost_its_mark() => Search(694, 1);
 
+    [Fact]
+    public void A_volume_leaves_a_machine_that_has_no_free_CPU() => Search(952, 1);
+
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {

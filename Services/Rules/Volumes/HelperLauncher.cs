@@ -84,6 +84,9 @@ internal sealed class HelperLauncher(VolumeContext context, OperationTable opera
     private Misfit? TryBorrower(VolumeOperation operation, ServiceState service, HelperSide side, OfferPool pool)
     {
         var template = HelperTasks.TemplateOf(operation.Owner, operation.Request.Policy);
+
+        // A machine whose CPUs are all taken must still be able to save its data.
+        template = template with { Cpus = Math.Min(template.Cpus, pool.UsableBy(template).Cpus) };
         var needs = new WorkNeeds(template with { Constraints = service.Definition.Task.Constraints }, new Peers([]))
         {
             BelongsToAgent = true,
