@@ -13,6 +13,9 @@ internal static class ClaimCommands
 {
     public const string Route = "v2/claims";
 
+    public static readonly Flag<bool> Force =
+        Flag.Bool("force", false, "Releases a claim although the masters take its holder to be running.").FromCommandLineOnly();
+
     public static async Task List(FlagValues values, CancellationToken cancel)
     {
         AllowOnly(values, "the list of claims", Agent, Role);
@@ -33,7 +36,7 @@ internal static class ClaimCommands
 
     public static async Task Release(FlagValues values, string volume, Flag<bool> yes, CancellationToken cancel)
     {
-        AllowOnly(values, "release", Agent, yes);
+        AllowOnly(values, "release", Agent, yes, Force);
         using var master = new MasterHttp(values);
         var claims = Array.FindAll(await Read(master, values, cancel), claim => claim.Volume == volume);
         if (claims is not [var first, ..])
@@ -45,9 +48,11 @@ internal static class ClaimCommands
             throw new CliException($"several agents hold '{volume}'; choose one with --agent: {agents}");
         }
 
-        if (!values.Get(yes)) await Confirm(first, cancel);
+        var holders = string.Join(" and ", claims.Select(claim => claim.Holder));
+        if (!values.Get(yes)) await Confirm(first with { Holder = holders }, cancel);
 
-        var path = $"{Route}?name={Uri.EscapeDataString(volume)}&agent_id={Uri.EscapeDataString(first.AgentId)}";
+        var path = $"{Route}?name={Uri.EscapeDataString(volume)}&agent_id={Uri.EscapeDataString(first.AgentId)}"
+            + (values.Get(Force) ? "&force=true" : "");
         var answer = await master.Transport.Send(new(HttpMethod.Delete, path, null), cancel);
         var text = values.Get(ClusterFlags.Json) ? answer.Text : TerminalText.Escape(answer.Read<MessageAnswer>().Message);
         await Console.Out.WriteLineAsync(text);

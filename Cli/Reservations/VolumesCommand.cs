@@ -29,7 +29,7 @@ internal static class VolumesCommand
         "mesos volumes",
         "Lists and manages persistent volumes. A volume takes disk that is reserved for ROLE on AGENT. SIZE is in MB, or such as 2GB. "
             + $"The data of a service's volume has the verbs {DataVerbs}, each with its own --help.",
-        [.. Common, Agent, Role, ContainerPath, Shared, Labels, ReservedBy, Disk, Yes], $"[{Forms}]");
+        [.. Common, Agent, Role, ContainerPath, Shared, Labels, ReservedBy, Disk, Yes, ClaimCommands.Force], $"[{Forms}]");
 
     /// <summary>For completion.</summary>
     public static Command[] Verbs() => [.. Forms.Split(" | ").Select(VerbOf), .. DataCommands.All];

@@ -24,6 +24,9 @@ internal enum ClaimChange
 
     /// <summary>The agent has confirmed the unmount, or has never mounted the volume.</summary>
     GiveBack,
+
+    /// <summary>The agent asks which claims the registry has under its ID. The call's claim is <see cref="CsiClaim.None"/>.</summary>
+    List,
 }
 
 internal enum ClaimOutcome
@@ -43,6 +46,9 @@ internal enum ClaimOutcome
 [GenerateSerializer, Immutable, Alias("mesos.CsiClaim")]
 internal sealed record CsiClaim
 {
+    public static readonly CsiClaim None =
+        new() { Id = Guid.Empty, Volume = "", Access = default, Writes = false, Holder = "", Role = "", User = "" };
+
     /// <summary>The agent draws it, and can give the claim back with it even under a new agent ID. No endpoint shows it.</summary>
     [Id(0)]
     public required Guid Id { get; init; }
@@ -80,4 +86,9 @@ internal sealed record CsiClaim
 
 /// <summary>The masters' decision, with a reason for the task's owner.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.ClaimAnswer")]
-internal sealed record ClaimAnswer([property: Id(0)] ClaimOutcome Outcome, [property: Id(1)] string Reason = "");
+internal sealed record ClaimAnswer([property: Id(0)] ClaimOutcome Outcome, [property: Id(1)] string Reason = "")
+{
+    /// <summary>The answer to <see cref="ClaimChange.List"/>.</summary>
+    [Id(2)]
+    public System.Collections.Immutable.ImmutableArray<CsiClaim> Claims { get => field.IsDefault ? [] : field; init; }
+}

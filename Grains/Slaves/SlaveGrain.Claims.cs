@@ -13,8 +13,15 @@ public sealed partial class SlaveGrain : IVolumeClaimsGrain
         if (_channels.Agent?.Epoch != epoch || Authentication.Caller.Principal != _owner)
             return new(ClaimOutcome.Undecided, "the agent has no session");
 
+        var store = ServiceProvider.GetRequiredService<VolumeClaimStore>();
+        if (change == ClaimChange.List)
+        {
+            var all = await store.Read();
+            return new(ClaimOutcome.Done) { Claims = [.. all.Where(one => one.AgentId == Id.Value)] };
+        }
+
         claim = claim with { AgentId = Id.Value, Host = Machine!.Info.Hostname, Since = _time.GetUtcNow() };
-        var (answer, isNews) = await ServiceProvider.GetRequiredService<VolumeClaimStore>().Apply(change, claim);
+        var (answer, isNews) = await store.Apply(change, claim);
         if (isNews) Audit(change, claim);
         return answer;
     }

@@ -80,6 +80,18 @@ internal static class ExternalVolumeFields
         return new() { PluginName = plugin, StaticProvisioning = provisioning };
     }
 
+    /// <summary>A pod claims a volume once, as a reader or as its one writer, and its containers start in no fixed order.</summary>
+    public static void ValidateModes(JsonFields pod, PodTemplate template)
+    {
+        foreach (var volume in template.Volumes.Where(one => one.External?.Access == CsiAccess.MultiNodeSingleWriter))
+        {
+            var mounts = template.Containers.SelectMany(container => container.Mounts).Where(mount => mount.Name == volume.Name);
+            pod.Check(
+                mounts.DistinctBy(mount => mount.IsReadOnly).Count() < 2, "volumes",
+                $"has '{volume.Name}' as MULTI_NODE_SINGLE_WRITER, so give all its mounts the same readOnly");
+        }
+    }
+
     public static VolumeSource SourceOf(CsiVolume volume) => new() { Type = VolumeSourceType.CsiVolume, Csi = volume };
 
     public static JsonObject? Write(TaskTemplate task, CsiVolume? volume)

@@ -51,6 +51,7 @@ internal static class PodReader
             KillOldestFirst = scheduling.Choice("killSelection", "YOUNGEST_FIRST", "OLDEST_FIRST") == "OLDEST_FIRST",
         };
         service = ExternalVolumeFields.WithDefaults(service, scheduling.Object("upgrade"), scheduling);
+        ExternalVolumeFields.ValidateModes(pod, task.Pod!);
         AppReader.Validate(pod, service, "scaling/instances", "scheduling/upgrade");
         return BackupFields.AddTo(AppReader.WithDeadline(pod, service), pod);
     }

@@ -24,7 +24,10 @@ internal sealed partial class ClaimKeeper(
             if (claims.Epoch is not { } epoch) continue;
             if (epoch == reportedIn && time.GetElapsedTime(reportedAt) < Interval) continue;
 
-            reportedIn = await ReportAll().WaitAsync(stoppingToken) ? epoch : null;
+            var isReported = await ReportAll().WaitAsync(stoppingToken);
+            if (isReported && epoch != reportedIn) isReported = await GiveBackStale().WaitAsync(stoppingToken);
+
+            reportedIn = isReported ? epoch : null;
             reportedAt = time.GetTimestamp();
         }
     }
@@ -46,6 +49,21 @@ internal sealed partial class ClaimKeeper(
         }
 
         return true;
+    }
+
+    /// <summary>
+    /// A restored registry has claims that have ended since. A record here is written before its claim, and removed only after the
+    /// unmount, so a claim of this agent without one is over.
+    /// </summary>
+    private async Task<bool> GiveBackStale()
+    {
+        var listed = await claims.Ask(ClaimChange.List, CsiClaim.None);
+        foreach (var claim in listed.Claims.Where(claim => uses.Where(use => use.Record.Claim.Id == claim.Id) is []))
+        {
+            if ((await claims.Ask(ClaimChange.GiveBack, claim)).Outcome != ClaimOutcome.Done) return false;
+        }
+
+        return listed.Outcome == ClaimOutcome.Done;
     }
 
     [LoggerMessage(7855, LogLevel.Warning, "Killing {Holder}, which has the external volume {Volume}: {Reason}")]

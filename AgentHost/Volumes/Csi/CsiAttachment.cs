@@ -108,7 +108,7 @@ internal sealed partial class CsiAttachment(
         await mounter.Mount(use, order, _stop.Token).WaitAsync(cancel);
 
         var isReadOnly = volume.Mode == VolumeMode.Ro;
-        var isOnlyWriter = claim.Id == wanted.Id && claim.Access != CsiAccess.MultiNodeMultiWriter;
+        var isOnlyWriter = !isReadOnly && claim.Access != CsiAccess.MultiNodeMultiWriter && use.AddWriter() == 1;
         var takesOwnership = !isReadOnly && (isOnlyWriter || FileStatusStore.Of(use.Record.Target)?.UserId == 0);
         if (takesOwnership && user is { UserId: not 0 }) Give(use, user);
 

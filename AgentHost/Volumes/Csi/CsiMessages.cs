@@ -16,7 +16,7 @@ internal sealed class CsiOrder(CsiProvisioning volume, Func<SecretReference, str
     public string Redact(string error)
     {
         var flags = volume.VolumeCapability.Mount!.MountFlags.SelectMany(flag => flag.Split(','));
-        var values = StageSecrets.Concat(PublishSecrets).Select(secret => secret.Value.Trim());
+        var values = StageSecrets.Concat(PublishSecrets).SelectMany(secret => FormsOf(secret.Value.Trim()));
 
         // A flag without a value, such as 'ro', is no secret and occurs in ordinary words.
         var hidden = values.Concat(flags.Where(flag => flag.Contains('=', StringComparison.Ordinal))).Where(text => text.Length > 0);
@@ -24,6 +24,15 @@ internal sealed class CsiOrder(CsiProvisioning volume, Func<SecretReference, str
             error = error.Replace(text, "(hidden)", StringComparison.Ordinal);
 
         return error;
+    }
+
+    /// <summary>A plugin may quote a secret in any notation, and all of those leave its letters and digits as they are.</summary>
+    private static IEnumerable<string> FormsOf(string secret)
+    {
+        const int MinWordLength = 4;
+        var words = secret.Split([.. secret.Where(letter => !char.IsAsciiLetterOrDigit(letter)).Append(' ').Distinct()]);
+        var quoted = secret.Replace(@"\", @"\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+        return [secret, quoted, Uri.EscapeDataString(secret), .. words.Where(word => word.Length >= MinWordLength)];
     }
 
     private static CsiContextEntry[] Reveal(IEnumerable<CsiSecret> secrets, Func<SecretReference, string> reveal) =>

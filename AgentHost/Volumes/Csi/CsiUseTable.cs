@@ -3,6 +3,8 @@ namespace MesosOrleans.AgentHost.Volumes.Csi;
 /// <summary>A <see cref="CsiRecord"/> in a running agent. Only <see cref="CsiUseTable"/> changes it.</summary>
 internal sealed class CsiUse(CsiRecord record, SemaphoreSlim turn)
 {
+    private int _writers;
+
     public CsiRecord Record { get; set; } = record;
 
     /// <summary>All uses of a volume share it, because a plugin takes one call for a volume at a time.</summary>
@@ -16,6 +18,9 @@ internal sealed class CsiUse(CsiRecord record, SemaphoreSlim turn)
     public string Plugin => Volume.Split('/', 2)[0];
 
     public string VolumeId => Volume.Split('/', 2)[1];
+
+    /// <summary>Returns how many containers of the group have asked to write, in this process of the agent.</summary>
+    public int AddWriter() => Interlocked.Increment(ref _writers);
 }
 
 /// <summary>The uses of external volumes on this machine. Each change is on the disk before its method returns.</summary>

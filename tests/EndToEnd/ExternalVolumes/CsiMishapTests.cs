@@ -146,8 +146,11 @@ public sealed class CsiMishapTests
     {
         await using var scene = await Start(agents: 1);
         var (work, backup) = ($"{scene.Cluster.Folder}/silo", $"{scene.Cluster.Folder}/backup");
-        Assert.Equal(0, (await Mesos.Run("backup", $"--work_dir={work}", backup)).Code);
         var framework = await scene.Subscribe();
+        await Run(framework, 0, TaskOf("stale", Stay), TaskState.Running);
+        Assert.Equal(0, (await Mesos.Run("backup", $"--work_dir={work}", backup)).Code);
+        framework.Scheduler.Kill(new TaskId("stale"));
+        await scene.AwaitClaims();
         await Run(framework, 0, TaskOf("first", Stay), TaskState.Running);
 
         await scene.Cluster.Silo.Kill9();
@@ -155,9 +158,10 @@ public sealed class CsiMishapTests
         Assert.Equal(0, (await Mesos.Run("restore", $"--work_dir={work}", backup)).Code);
         await scene.Cluster.StartSilo();
         await scene.AwaitClaims("fake/db first m0");
+        Assert.Contains("Stop that task", (await scene.Mesos("volumes", "release", "fake/db", "--yes")).Errors);
 
         await scene.Cluster.Agents[0].Kill9();
-        await scene.Mesos("volumes", "release", "fake/db", "--yes");
+        await scene.Mesos("volumes", "release", "fake/db", "--yes", "--force");
         await scene.RestartAgent(0);
         await scene.Cluster.Agents[0].Says("Killing first, which has the external volume fake/db: a person has released its claim");
         await scene.AssertClean();

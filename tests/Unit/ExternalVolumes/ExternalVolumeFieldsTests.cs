@@ -41,6 +41,26 @@ public sealed class ExternalVolumeFieldsTests
         Assert.Equal("csi:nfs", Assert.Single(needs).Privilege);
     }
 
+    [Fact]
+    public void A_pod_is_either_the_one_writer_of_a_volume_or_a_reader()
+    {
+        var volumes = $"{Secrets},'volumes':[{{'name':'v',{External.Replace("SINGLE_NODE_", "MULTI_NODE_SINGLE_")}}}]";
+        const string Containers = "{'name':'a','volumeMounts':[{'name':'v','mountPath':'a','readOnly':true},{'name':'v','mountPath':'b'}]}";
+
+        Assert.Contains("the same readOnly", Assert.Single(Errors(() => MarathonPodTests.Pod(Containers, volumes))));
+    }
+
+    [Fact]
+    public void A_secret_is_hidden_in_a_plugins_error_however_that_quotes_it()
+    {
+        var volume = App(Fields).Task.Container!.Volumes[0].Source!.Csi!.StaticProvisioning!;
+        var order = new MesosOrleans.AgentHost.Volumes.Csi.CsiOrder(volume, _ => "pa\"ss\\w0rd<XYZZY");
+
+        var shown = order.Redact(@"a pa\""ss\\w0rd<XYZZY b pa%22ss%5Cw0rd%3CXYZZY c w0rd\u003cXYZZY");
+
+        Assert.Equal(@"a (hidden) b (hidden) c (hidden)\u003c(hidden)", shown);
+    }
+
     [Theory]
     [InlineData("'instances':2", "/instances")]
     [InlineData("'everyAgent':true", "/everyAgent")]
