@@ -45,9 +45,10 @@ public sealed class ExternalVolumeFieldsTests
     public void A_pod_is_either_the_one_writer_of_a_volume_or_a_reader()
     {
         var volumes = $"{Secrets},'volumes':[{{'name':'v',{External.Replace("SINGLE_NODE_", "MULTI_NODE_SINGLE_")}}}]";
-        const string Containers = "{'name':'a','volumeMounts':[{'name':'v','mountPath':'a','readOnly':true},{'name':'v','mountPath':'b'}]}";
+        const string Reader = "{'name':'a','volumeMounts':[{'name':'v','mountPath':'data','readOnly':true}]}";
+        const string Writer = "{'name':'b','volumeMounts':[{'name':'v','mountPath':'data'}]}";
 
-        Assert.Contains("the same readOnly", Assert.Single(Errors(() => MarathonPodTests.Pod(Containers, volumes))));
+        Assert.Contains("the same readOnly", Assert.Single(Errors(() => MarathonPodTests.Pod($"{Reader},{Writer}", volumes))));
     }
 
     [Fact]
