@@ -9,7 +9,7 @@ namespace MesosOrleans.AgentHost.Volumes.Csi;
 internal sealed record CsiSettings(IReadOnlyDictionary<string, CsiPluginClient> Plugins, string DefaultRoot, string BootId);
 
 /// <summary>Takes a use through its steps, which are to claim, stage and publish, and back.</summary>
-internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiViews views, ClaimClient claims)
+internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiViews views, ClaimClient claims, TimeProvider time)
 {
     /// <summary>Asks the plugin first, so that one which is down or unfit leaves no claim behind.</summary>
     public async Task<CsiRecord> Plan(CsiClaim claim, string owner, CancellationToken cancel)
@@ -54,7 +54,7 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
         }
         finally
         {
-            use.Turn.Release();
+            EndCall(use, stop);
         }
 
         // The task would otherwise write to the machine's own disk, and nobody would notice.
@@ -74,6 +74,8 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
         await use.Turn.WaitAsync(stop);
         try
         {
+            if (MayStillMount(use.Record)) throw new VolumeException($"the plugin '{use.Plugin}' may still be mounting it");
+
             foreach (var container in use.Record.Viewers) views.RemoveAll(container);
             if (use.Record.Step == CsiStep.Publish) await Unpublish(use, stop);
             if (use.Record.Step == CsiStep.Stage) await Unstage(use, stop);
@@ -115,13 +117,37 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
     private CsiPluginClient PluginOf(string name) => settings.Plugins.GetValueOrDefault(name)
         ?? throw new VolumeException($"the agent has no plugin '{name}'; add it to --csi_plugin_config_dir");
 
-    private void Advance(CsiUse use, CsiStep step) => uses.Change(use, record => record.Step < step ? record with { Step = step } : record);
+    private void Advance(CsiUse use, CsiStep step)
+    {
+        var deadline = time.GetUtcNow() + GrpcClient.CallTimeout;
+        uses.Change(use, record => record.Step < step ? record with { Step = step, CallDeadline = deadline } : record);
+    }
+
+    private void EndCall(CsiUse use, CancellationToken stop)
+    {
+        try
+        {
+            if (!stop.IsCancellationRequested) uses.Change(use, record => record with { CallDeadline = null });
+        }
+        finally
+        {
+            use.Turn.Release();
+        }
+    }
+
+    /// <summary>A plugin goes on with the call of an agent that has ended, and not every plugin makes the next call wait.</summary>
+    private bool MayStillMount(CsiRecord record)
+    {
+        var path = record.Step == CsiStep.Publish ? record.Target : record.Staging;
+        var isCalled = record.BootId == settings.BootId && time.GetUtcNow() < record.CallDeadline;
+        return isCalled && path is not null && !Mounts.IsMountPoint(path);
+    }
 
     private async Task Unpublish(CsiUse use, CancellationToken stop)
     {
         await PluginOf(use.Plugin).Unpublish(use.VolumeId, use.Record.Target, stop);
         ConfirmUnmount(use, use.Record.Target);
-        uses.Change(use, record => record with { Step = CsiStep.Stage });
+        uses.Change(use, record => record with { Step = CsiStep.Stage, CallDeadline = null });
     }
 
     private async Task Unstage(CsiUse use, CancellationToken stop)
@@ -137,7 +163,7 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
             RemoveIfEmpty(FolderOf(use.Record));
         }
 
-        uses.Change(use, record => record with { Step = CsiStep.Claim });
+        uses.Change(use, record => record with { Step = CsiStep.Claim, CallDeadline = null });
     }
 
     /// <summary>A use from before a reboot may have given its claim back, so a newer one must not leave the unmount to it.</summary>

@@ -24,6 +24,9 @@ internal sealed record CsiRecord(CsiClaim Claim, string Owner, string BootId, st
 {
     public CsiStep Step { get; init; }
 
+    /// <summary>When the call of <see cref="Step"/> times out. Null once it has returned.</summary>
+    public DateTimeOffset? CallDeadline { get; init; }
+
     /// <summary>The containers that may have a view of the volume.</summary>
     public string[] Viewers { get; init; } = [];
 }

@@ -27,7 +27,7 @@ internal static class GrpcClient
     private const int FrameHeadBytes = 5, MaxAnswerBytes = 1 << 20;
 
     /// <summary>Formatting a large disk takes minutes. Kubernetes waits as long.</summary>
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
+    public static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
 
     public static async Task<GrpcAnswer> Call(string socket, string method, byte[] message, CancellationToken cancel)
     {
