@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Maintenance;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
@@ -9,7 +10,7 @@ namespace MesosOrleans.Machines;
 /// <summary>Gathers a <see cref="ClusterSurvey"/> from the registrar, the allocator and the slave grains.</summary>
 internal sealed partial class ClusterSurveyor(
     IGrainFactory grains, RegistryRecordsClient records, RegistryViewClient registries, ScheduleStore schedule, ActionRunner actions,
-    AgentInspections inspections, ILogger<ClusterSurveyor> log)
+    AgentInspections inspections, VolumeClaimStore claims, ILogger<ClusterSurveyor> log)
 {
     /// <summary>Hides the latency between silos without crowding out their work.</summary>
     private const int CallsAtOnce = 32;
@@ -27,6 +28,7 @@ internal sealed partial class ClusterSurveyor(
             Info = info,
             Presence = registry.Unreachable.ContainsKey(info.Id!.Value) ? AgentPresence.Unreachable : AgentPresence.Awaited,
         }).ToArray();
+        List<CsiClaim> claimed = [];
         if (isWanted || !planner.IsIdle || !orders.Drains.IsEmpty)
         {
             await inspections.Invalidate();
@@ -37,11 +39,15 @@ internal sealed partial class ClusterSurveyor(
                     agents[i] = await Inspect(info.Id!.Value, planner.WatchOf(info, orders), planner.NeedsNewestReport(info)) ?? agents[i];
                 }
             });
+
+            // A task that has ended by now takes no claim after this.
+            claimed = await claims.Read();
         }
 
         return new([.. agents], orders)
         {
             Down = down,
+            ClaimHolders = [.. claimed.Select(claim => new SlaveId(claim.AgentId!))],
             SiloActions = actions.Programs.Names(),
             SiloRuns = [.. planner.SiloOrders.Select(order => actions.Status(order.Id))],
             FollowsDowntime = hadDowntime(),

@@ -20,6 +20,9 @@ internal sealed class ClusterSurvey(ImmutableArray<InspectedAgent> agents, Alloc
     /// <summary>The machines in Mesos's mode DOWN.</summary>
     public ImmutableHashSet<string> Down { get; init; } = [];
 
+    /// <summary>The agents that have a claim on an external volume. A claim can outlast its task.</summary>
+    public ImmutableHashSet<SlaveId> ClaimHolders { get; init; } = [];
+
     public ImmutableArray<string> SiloActions { get; init; } = [];
 
     /// <summary>What this silo knows about <see cref="MachinePlanner.SiloOrders"/>.</summary>

@@ -7,6 +7,8 @@ namespace MesosOrleans.Machines;
 /// <summary>Operators' drains, and the draining that rolls and repair share with them.</summary>
 internal sealed class DrainRules(MachineTable table, MachineSettings settings)
 {
+    public const string AwaitsUnmount = "waiting for the unmount of an external volume, which 'mesos volumes claims' names";
+
     public MachineRefusal? Drain(DrainRequest request, string by)
     {
         if ((RequestValidation.Validate(request) ?? Validate(request.Machines, takesFromRoll: false)) is { } refusal)
@@ -185,6 +187,10 @@ internal sealed class DrainRules(MachineTable table, MachineSettings settings)
         var obstacle = agents.Any(agent => agent.HasOffers || !table.Survey.Orders.IsCordoned(agent.Id(), name))
             ? "waiting for its offers to be rescinded"
             : agents.ConvertAll(agent => tasks.Drain(agent, drain, isDue && outage.Force)).Find(wait => wait is not null);
+        // A repair may be what ends a hung mount.
+        var ignoresClaims = isDue && (outage.Force || outage.Owner == OutageOwner.Repair);
+        if (!ignoresClaims && agents.Exists(agent => table.Survey.ClaimHolders.Contains(agent.Id()))) obstacle ??= AwaitsUnmount;
+
         if (obstacle is null)
         {
             var timeout = outage.Owner == OutageOwner.Operator ? (TimeSpan?)null : settings.ActionTimeout;

@@ -256,8 +256,10 @@ internal sealed class MachinePlanner
             if (_table.Survey.Orders.Drains.GetValueOrDefault(agent.Id()) is { IsDone: false } drain && !_reactivated.Contains(agent.Id()))
             {
                 var isDue = _table.Now - (drain.Since > _resumedAt ? drain.Since : _resumedAt) >= _settings.DrainTimeout;
-                _notes[agent.Machine()] = tasks.Drain(agent, drain, isDue) ?? "waiting for frameworks to acknowledge their tasks' ends";
-                drained = agent.IsConnected() && agent.EmptyFor == drain ? drained.Add(agent.Id(), drain) : drained;
+                var awaitsUnmount = !isDue && _table.Survey.ClaimHolders.Contains(agent.Id());
+                var lastWait = awaitsUnmount ? DrainRules.AwaitsUnmount : "waiting for frameworks to acknowledge their tasks' ends";
+                _notes[agent.Machine()] = tasks.Drain(agent, drain, isDue) ?? lastWait;
+                drained = agent.IsConnected() && agent.EmptyFor == drain && !awaitsUnmount ? drained.Add(agent.Id(), drain) : drained;
             }
         }
 

@@ -53,6 +53,30 @@ public sealed class CsiMishapTests
     }
 
     [Fact]
+    public async Task A_mount_that_outlasts_its_agent_is_undone_and_a_drain_waits_for_that()
+    {
+        await using var scene = await Start(agents: 1);
+        var framework = await scene.Subscribe();
+        var (hasBegun, mayEnd) = (new TaskCompletionSource(), new TaskCompletionSource<(int, string)?>());
+        scene.Plugins[0].Before["NodeStageVolume"] = () => hasBegun.TrySetResult() ? mayEnd.Task : Task.FromResult<(int, string)?>(null);
+        await Launch(framework, 0, TaskOf("first", Stay));
+        await hasBegun.Task;
+
+        await scene.Cluster.Agents[0].Kill9();
+        await scene.RestartAgent(0);
+        await scene.Cluster.Agents[0].Says("may still be mounting it");
+        await framework.End(["first"]);
+        var drain = scene.Mesos("drain", "m0", "--yes");
+        await Eventually.Holds("the drain waits", async () => (await scene.Mesos("machines", "m0")).Printed.Contains("for the unmount"));
+        Assert.Equal(["fake/db first m0"], await scene.Claims());
+
+        mayEnd.SetResult(null);
+        Assert.Equal(0, (await drain).Code);
+        Assert.False(scene.Plugins[0].HasMounts);
+        await scene.AssertClean();
+    }
+
+    [Fact]
     public async Task Of_two_tasks_that_start_at_once_one_waits_for_the_other()
     {
         await using var scene = await Start(agents: 2);

@@ -41,6 +41,8 @@ internal sealed class AFleet
 
     public ImmutableHashSet<string> Down { get; set; } = [];
 
+    public ImmutableHashSet<Protocol.SlaveId> ClaimHolders { get; set; } = [];
+
     public ImmutableArray<ActionStatus> SiloRuns { get; set; } = [];
 
     public DateTimeOffset Now { get; private set; } = DateTimeOffset.UnixEpoch;
@@ -63,7 +65,14 @@ internal sealed class AFleet
         Now += TimeSpan.FromMinutes(minutes);
         for (var round = 0; round < 6; round++)
         {
-            Planner.See(new([.. Agents.Values], Orders) { Down = Down, SiloActions = ["power"], SiloRuns = SiloRuns }, Now);
+            var survey = new ClusterSurvey([.. Agents.Values], Orders)
+            {
+                Down = Down,
+                ClaimHolders = ClaimHolders,
+                SiloActions = ["power"],
+                SiloRuns = SiloRuns,
+            };
+            Planner.See(survey, Now);
             var effects = Planner.Step();
             _stored = effects.Store ?? _stored;
             Orders = effects.Reactivated.Aggregate(Orders, (orders, agent) => orders.Forget(agent)).WithCordons(_stored.Cordons());

@@ -227,6 +227,30 @@ public sealed class DrainRulesTests
         Assert.Equal(MachineState.Drained, fleet.Change("a", agent => agent with { HasOffers = false })["a"].State);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_drain_waits_for_an_external_volume_until_its_deadline(bool force)
+    {
+        var fleet = new AFleet { ClaimHolders = [new("S-a")] };
+
+        fleet.Accept(fleet.Planner.Drain(new() { Machines = ["a"], Force = force, TimeoutSeconds = 60 }, "ada"));
+
+        Assert.Equal((MachineState.Draining, DrainRules.AwaitsUnmount), (fleet["a"].State, fleet["a"].Detail));
+        Assert.Equal(force ? MachineState.Drained : MachineState.Failed, fleet.Pass(1)["a"].State);
+    }
+
+    [Fact]
+    public void DRAIN_AGENT_waits_for_an_external_volume_until_its_deadline()
+    {
+        var fleet = new AFleet { ClaimHolders = [new("S-a")] };
+        var drain = new MesosOrleans.Allocation.SlaveDrain { Since = fleet.Now };
+        fleet.Orders = fleet.Orders.Drain(new("S-a"), drain);
+
+        Assert.Empty(fleet.Change("a", agent => agent with { EmptyFor = drain }).Planner.Step().Drained);
+        Assert.Single(fleet.Pass(60).Planner.Step().Drained);
+    }
+
     [Fact]
     public void DRAIN_AGENT_ends_only_when_the_connected_agent_is_empty_under_that_very_order()
     {
