@@ -29,7 +29,7 @@ internal sealed class CallableGrains(IClusterClient client, FrameworkId framewor
         nameof(ITaskGrain) => (client.Task(framework, new TaskId("none")), GuardedCluster.Ada),
         "ITaskTimelineGrain" => ((IGrain)client.Task(framework, new TaskId("none")).AsReference(method.DeclaringType), GuardedCluster.Ada),
         nameof(ISlaveGrain) => (client.Slave(slave), GuardedCluster.Agents),
-        "IMachineAgentGrain" or "IExecAccessGrain" or "IDriverCheckGrain" =>
+        "IMachineAgentGrain" or "IExecAccessGrain" or "IDriverCheckGrain" or "IVolumeClaimsGrain" =>
             ((IGrain)client.Slave(slave).AsReference(method.DeclaringType), GuardedCluster.Agents),
         var name => throw new InvalidOperationException($"{name} is new: say here which one is called, and whose it is"),
     };
