@@ -74,7 +74,8 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, 
     private async Task Order(Func<AllocationOrders, AllocationOrders> change)
     {
         await _orders.Update(change, _downtime.IsDatabaseDown);
-        var (before, orders) = (_applied ?? new(), _orders.Current! with { Withheld = _withheld, Opened = _applied?.Opened ?? [] });
+        var before = _applied ?? new();
+        var orders = _orders.Current! with { Withheld = _withheld, Opened = _applied?.Opened ?? [] };
         _allocator.SetOrders(_applied = orders);
         Ask();
         foreach (var slave in orders.Deactivated.Union(before.Deactivated))

@@ -18,7 +18,8 @@ internal static class SecretAliases
     /// <summary>Reads the field <c>secret</c> of a variable, a volume or a <c>pullConfig</c>.</summary>
     public static Secret ReadUse(JsonFields app, JsonFields use, string field = "secret")
     {
-        var (secrets, alias) = (app.Object("secrets"), use.RequiredText(field));
+        var secrets = app.Object("secrets");
+        var alias = use.RequiredText(field);
         use.Check(secrets.Has(alias), field, $"names the alias '{alias}', which 'secrets' does not declare");
         return new() { Type = SecretType.Reference, Reference = new(secrets.Object(alias).Text("source") ?? "") };
     }

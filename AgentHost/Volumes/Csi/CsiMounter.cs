@@ -34,7 +34,8 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
     /// </summary>
     public async Task Mount(CsiUse use, CsiOrder order, CancellationToken stop)
     {
-        var (plugin, record) = (PluginOf(use.Plugin), use.Record);
+        var plugin = PluginOf(use.Plugin);
+        var record = use.Record;
         await use.Turn.WaitAsync(stop);
         try
         {

@@ -114,7 +114,8 @@ internal sealed class OperationRules(VolumeContext context, OperationTable opera
 
     private static bool Excludes(VolumeOperation older, VolumeOperation newer)
     {
-        var (one, other) = (older.Request, newer.Request);
+        var one = older.Request;
+        var other = newer.Request;
         if (one.Kind == VolumeOperationKind.List || other.Kind == VolumeOperationKind.List) return false;
         if (one.CopyName == other.CopyName) return true;
 
