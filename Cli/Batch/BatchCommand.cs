@@ -21,7 +21,11 @@ internal static class BatchCommand
         using var interrupt = new Interrupt();
         try
         {
-            return await Run(values, await ReadLines(values.Positional[0], interrupt.Token), interrupt.Token);
+            var lines = await ReadLines(values.Positional[0], interrupt.Token);
+            if (!BatchFlags.IsStored(values)) return await Run(values, lines, interrupt.Token);
+
+            using var session = new Services.ServiceSession("job", values, interrupt.Token);
+            return await new StoredBatch(session, lines).Run();
         }
         catch (OperationCanceledException) when (interrupt.Token.IsCancellationRequested)
         {
@@ -35,7 +39,11 @@ internal static class BatchCommand
         var wanted = BatchFlags.WantedBy(values);
         var role = values.Get(ExecuteFlags.Role);
         var framework = new FrameworkInfo { Name = values.Get(BatchFlags.Name), Role = role, User = values.Get(ExecuteFlags.User) ?? "" };
-        framework = framework with { Capabilities = Tasks.TaskFlags.CapabilitiesFor(wanted) };
+        framework = framework with
+        {
+            Capabilities = Tasks.TaskFlags.CapabilitiesFor(wanted),
+            FailoverTimeout = values.Get(BatchFlags.FailoverTimeout).TotalSeconds,
+        };
         var plan = new BatchPlan(lines, wanted, values.Get(BatchFlags.Jobs), values.Get(BatchFlags.Retries))
         {
             Role = role,
@@ -60,11 +68,7 @@ internal static class BatchCommand
         }
         finally
         {
-            var results = outputs.Results();
-            await File.WriteAllTextAsync(Path.Combine(directory, "summary.tsv"), BatchSummary.RenderTsv(results), CancellationToken.None);
-            await Console.Out.WriteAsync(values.Get(ClusterFlags.Json)
-                ? BatchSummary.RenderJson(results, lines.Length, directory, watch.Elapsed.TotalSeconds)
-                : BatchSummary.Render(results, lines.Length, directory, watch.Elapsed.TotalSeconds, Paint.ForOutput()));
+            await outputs.Summarize(lines.Length, watch.Elapsed.TotalSeconds, values.Get(ClusterFlags.Json));
         }
 
         return outputs.Results().All(result => result.IsGood) ? ExitCodes.Ok : ExitCodes.Failed;

@@ -1,4 +1,5 @@
 using MesosOrleans.Cli.Cluster;
+using MesosOrleans.Cli.Services;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Flags;
 using MesosOrleans.Values;
@@ -26,13 +27,31 @@ internal static class BatchFlags
     public static readonly Flag<int> Retries = Flag.Integer("retries", 3,
         "Number of retries for a lost task. Failed tasks are not retried.", max: 100).FromCommandLineOnly();
 
-    public static readonly Flag<string> Name = Flag.Text("name", "batch", "Display name of the framework.").FromCommandLineOnly();
+    public static readonly Flag<string> Name = Flag.Text("name", "batch",
+        "Display name of the framework, or the name of the job. A job's default is batch-ID.").FromCommandLineOnly();
+
+    public static readonly Flag<bool> Detach = Flag.Bool("detach", false,
+        "Hands the lines to the cluster as a job, prints its name and exits. 'mesos job collect' fetches the outputs.").FromCommandLineOnly();
+
+    public static readonly Flag<string?> After = Flag.Optional("after", FlagKinds.Word,
+        "Runs that must succeed first, such as extract#3. A name alone means that job's latest run.").FromCommandLineOnly();
+
+    public static readonly Flag<TimeSpan> FailoverTimeout = Flag.Of("failover_timeout",
+        FlagKinds.Duration(TimeSpan.Zero, TimeSpan.FromDays(7), TimeSpan.FromHours(1)), "1hrs",
+        "How long the tasks go on while this command is asleep, cut off or killed.").FromCommandLineOnly();
+
+    /// <summary>The flags that only a job can honour.</summary>
+    private static readonly Flag[] OfJob =
+        [Detach, After, .. DefinitionFlags.Batch.FieldFlags.Where(flag => flag != Tasks.TaskFlags.Environment)];
 
     public static readonly FlagSet Set = new FlagSet("mesos batch",
         "Runs each line of a file as a task, across the cluster. Skips blank lines and # comments. Use - for standard input.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ExecuteFlags.Role, ExecuteFlags.User,
-            Jobs, Cpus, Mem, Gpus, Tasks.TaskFlags.Environment, Out, Retries, Name, ClusterFlags.Json], "FILE").WithRule(OneFile)
-                .WithRule(AsksForSomething);
+            Jobs, Cpus, Mem, Gpus, Tasks.TaskFlags.Environment, Out, Retries, Name, FailoverTimeout, .. OfJob, ClusterFlags.Json], "FILE")
+        .WithRule(OneFile).WithRule(AsksForSomething).WithRule(FitsItsMode);
+
+    /// <summary>Whether the cluster keeps the lines as a job. Otherwise this command is their framework.</summary>
+    public static bool IsStored(FlagValues values) => values.Get(Detach) || OfJob.Skip(1).Any(values.IsGiven);
 
     public static Resources WantedBy(FlagValues values) => Resources.Of(
         Resource.Scalar("cpus", Milli(values.Get(Cpus))), Resource.Scalar("mem", Milli(values.Get(Mem))),
@@ -42,6 +61,15 @@ internal static class BatchFlags
 
     private static string? OneFile(FlagValues values) => values.Positional.Length == 1 ? null
         : $"expected one FILE of commands, - for standard input, and got {values.Positional.Length}";
+
+    private static string? FitsItsMode(FlagValues values)
+    {
+        if (values.Get(Detach) && values.IsGiven(Out)) return "--out has no effect with --detach: give it to 'mesos job collect'";
+
+        return IsStored(values) && values.IsGiven(FailoverTimeout)
+            ? "--failover_timeout has no effect on a batch that runs as a job, which never needs this command: remove it"
+            : null;
+    }
 
     private static string? AsksForSomething(FlagValues values) =>
         WantedBy(values).IsEmpty ? "--cpus and --mem are both 0, and a task needs some resources: raise one" : null;

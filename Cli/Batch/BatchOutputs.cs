@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Connection;
 using MesosOrleans.Protocol;
+using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Batch;
 
@@ -58,6 +59,16 @@ internal sealed class BatchOutputs
         }
     }
 
+    /// <summary>Writes <c>summary.tsv</c>, and prints the summary.</summary>
+    public async Task Summarize(int total, double seconds, bool asJson)
+    {
+        var results = Results();
+        await File.WriteAllTextAsync(Path.Combine(_directory, "summary.tsv"), BatchSummary.RenderTsv(results), CancellationToken.None);
+        await Console.Out.WriteAsync(asJson
+            ? BatchSummary.RenderJson(results, total, _directory, seconds)
+            : BatchSummary.Render(results, total, _directory, seconds, Paint.ForOutput()));
+    }
+
     private static bool HasOutput(BatchResult result) => result.SlaveId is not null && result.State != TaskState.Lost;
 
     private async Task Work(CancellationToken cancel)
@@ -94,6 +105,6 @@ internal sealed class BatchOutputs
     {
         var name = result.Line.Number.ToString(_format, CultureInfo.InvariantCulture) + suffix;
         await using var target = File.Create(Path.Combine(_directory, name));
-        await _sandboxes.Copy(slave, _framework, result.TaskId, file, target, cancel);
+        await _sandboxes.Copy(slave, result.Framework ?? _framework, result.TaskId, file, target, cancel);
     }
 }

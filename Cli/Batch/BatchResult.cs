@@ -17,5 +17,8 @@ internal sealed record BatchResult(
     /// <summary>Why its output could not be fetched; null if it was, or if there is none.</summary>
     public string? OutputProblem { get; init; }
 
+    /// <summary>Set if the task is not one of the batch's own framework.</summary>
+    public FrameworkId? Framework { get; init; }
+
     public bool IsGood => State == TaskState.Finished && OutputProblem is null;
 }

@@ -5,6 +5,7 @@ using MesosOrleans.Cli.Completion;
 using MesosOrleans.Cli.Describe;
 using MesosOrleans.Cli.Doctor;
 using MesosOrleans.Cli.Exec;
+using MesosOrleans.Cli.Jobs;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Cli.Live;
 using MesosOrleans.Cli.Local;
@@ -51,6 +52,8 @@ internal static class CommandTable
         new("job", "Runs a command on a cron schedule or on request, with retries.",
             args => CommandGroup.Run("job", JobCommands.All, args), () => JobCommands.All[0].Flags!())
             { Subcommands = () => JobCommands.All },
+        Group("queue", "Shows the services and jobs that wait, in order, and why.", () => QueueCommands.All),
+        new("usage", UsageCommand.Summary, args => UsageCommand.Run(args), () => UsageCommand.Set),
         Group("deployments", "Lists, shows and undoes the changes of services.", () => DeploymentCommands.All),
         Group("publish", "Says which ports and host names a role may publish.", () => PublishCommands.All),
         Group("privilege", "Says which restricted container options a role may use.", () => PrivilegeCommands.All),

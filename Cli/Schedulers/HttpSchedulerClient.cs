@@ -56,7 +56,7 @@ internal sealed class HttpSchedulerClient : ISchedulerClient
             User = framework.User.Length > 0 ? framework.User : Environment.UserName,
             Hostname = Environment.MachineName,
             Principal = master.Credential?.Principal,
-            FailoverTimeout = FailoverTimeout.TotalSeconds,
+            FailoverTimeout = Math.Max(framework.FailoverTimeout, FailoverTimeout.TotalSeconds),
         };
         _running = Run();
     }

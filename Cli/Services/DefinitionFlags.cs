@@ -25,30 +25,50 @@ internal sealed class DefinitionFlags
     private static readonly Flag<int?> ContainerPort = Flag.OptionalValue("container_port", FlagKinds.Integer(1, 65535, 80),
         "Port that the program listens on. Gives each copy a bridge network, and maps the host port to this one.").FromCommandLineOnly();
 
+    private static readonly Flag<string?> Secrets =
+        Word("secrets", "Stored secrets as variables, for example DB_PASSWORD=shop-password,TOKEN=api-token.");
+
+    /// <summary>The fields that a batch has too.</summary>
+    private static readonly Field[] Shared =
+    [
+        Of("container", TaskFlags.Image,
+            image => new JsonObject { ["type"] = "DOCKER", ["docker"] = new JsonObject { ["image"] = image } }),
+        Of("secrets", Secrets, SecretAliases),
+        new("env", TaskFlags.Environment, Variables),
+        new("env", Secrets, Variables),
+        Of("constraints", Word("constraints", "Where tasks may run, for example 'hostname:UNIQUE;rack:LIKE:r[12]'."), Constraints),
+        Of("uses", Word("uses", "Services whose addresses the tasks get as variables, for example shop/db,shop/cache."), Names),
+        Of("priority", Flag.Of("priority", FlagKinds.Integer(-100, 100, 10), "0",
+            "From -100 to 100. Higher work gets room first, and above 0 needs a grant.").FromCommandLineOnly(), number => number),
+        Switch("preemptible", "preemptible", false, "Lets work of a higher priority stop these tasks to get room."),
+    ];
+
+    private static readonly Field TimeLimit =
+        Seconds("timeLimitSeconds", "time_limit", "Kills an attempt after this time. Unlimited by default.");
+
+    private static readonly Field Webhook =
+        Of("failureWebhook", Word("failure_webhook", "URL that gets a POST when a run fails. Its host needs a grant."), text => text);
+
     private static readonly Field[] Common =
     [
         Of("id", Name, text => text),
         Of("cmd", TaskFlags.Command, text => text),
-        Of("container", TaskFlags.Image,
-            image => new JsonObject { ["type"] = "DOCKER", ["docker"] = new JsonObject { ["image"] = image } }),
         .. Amounts.Select(name => Of(name, TaskFlags.Resources, resources => Amount(resources, name))),
         .. TaskFlags.Amounts.Select(flag => new Field(flag.Name, flag, values => Amount(TaskFlags.ResourcesOf(values), flag.Name) ?? 0)),
-        Of("env", TaskFlags.Environment, Pairs),
+        .. Shared,
         Of("labels", Flag.Of("labels",
             new FlagKind<ImmutableArray<EnvironmentVariable>>("JSON", "a JSON object of texts", TaskEnvironment.Parse), "{}",
             "Labels, for example for a load balancer. Also takes NAME=VALUE, repeated.").FromCommandLineOnly().AsRepeatable(), Pairs),
-        Of("constraints", Word("constraints", "Where tasks may run, for example 'hostname:UNIQUE;rack:LIKE:r[12]'."), Constraints),
-        Of("uses", Word("uses", "Services whose addresses the tasks get as variables, for example shop/db,shop/cache."),
-            text => new JsonArray([.. text!.Split(',', StringSplitOptions.TrimEntries).Select(name => (JsonNode)name)])),
         Of("role", Word("role", "Role of the tasks."), text => text),
         Of("user", Word("user", "Unix user of the tasks."), text => text),
     ];
 
     private readonly Field[] _fields;
 
-    private DefinitionFlags(params Field[] own) => _fields = [.. Common, .. own];
+    private DefinitionFlags(Field[] common, params Field[] own) => _fields = [.. common, .. own];
 
     public static DefinitionFlags Service { get; } = new(
+        Common,
         Number("instances", "instances", 1, "Number of copies."),
         Switch("everyAgent", "every_agent", false, "Runs one copy on every agent that meets the constraints."),
         new("container/portMappings", ContainerPort, values => new JsonArray(
@@ -67,6 +87,7 @@ internal sealed class DefinitionFlags
         Seconds("rollout/minHealthySeconds", "min_healthy_time", "Time that a new copy must stay healthy before it counts."));
 
     public static DefinitionFlags Job { get; } = new(
+        Common,
         Of("cron", Word("cron", "Schedule, for example '30 2 * * *'. Without one, the job runs now."), text => text),
         Of("timeZone", Word("time_zone", "Time zone of the schedule, for example Europe/Berlin. Defaults to UTC."), text => text),
         Of("overlap", Flag.Choice("overlap", "forbid", "What to do if a run is due while another is active.", "forbid", "allow", "replace")
@@ -76,13 +97,22 @@ internal sealed class DefinitionFlags
         Seconds("startingDeadlineSeconds", "starting_deadline", "How late a run may start after an outage. Defaults to 15mins."),
         Number("retries", "retries", 0, "Further attempts after a failed one."),
         Seconds("retryDelaySeconds", "retry_delay", "Delay before the first retry, which then doubles. Defaults to 10secs."),
-        Seconds("timeLimitSeconds", "time_limit", "Kills an attempt after this time. Unlimited by default."));
+        TimeLimit,
+        Of("array", Word("array", "Gives each run a task for each index, such as 1-1000, 0-90:10 or 1-1000%20."), text => text),
+        Number("parallelism", "parallelism", 10_000, "Most tasks of an array that run at once."),
+        Of("after", Word("after", "Jobs whose successful runs each give this one a run, for example extract,clean."), Names),
+        Webhook);
+
+    public static DefinitionFlags Batch { get; } = new(Shared, TimeLimit, Webhook);
+
+    /// <summary>The flags of the fields, without those that go with a file.</summary>
+    public IEnumerable<Flag> FieldFlags => _fields.Select(one => one.Flag).Distinct();
 
     /// <summary>The flags that go with a file.</summary>
     public static IEnumerable<Flag> FileFlags => [Name, .. VariableFlags.All, .. ComposeFlags.All];
 
     public IEnumerable<Flag> Flags =>
-        _fields.Select(one => one.Flag).Distinct().Concat(VariableFlags.All).Concat(ReadsCompose ? ComposeFlags.All : []);
+        FieldFlags.Concat(VariableFlags.All).Concat(ReadsCompose ? ComposeFlags.All : []);
 
     private bool ReadsCompose => this == Service;
 
@@ -106,6 +136,12 @@ internal sealed class DefinitionFlags
         if (ReadsCompose) ComposeFlags.RefuseFlags(values);
 
         ServiceSession.Warn(file.Warnings);
+        if (this == Job && ForeignJob.Translate(file, TimeProvider.System.GetUtcNow()) is { } foreign)
+        {
+            ServiceSession.Warn(foreign.Warnings);
+            return new(foreign.Definition, foreign.Locate);
+        }
+
         return new(file.Root, field => $"{file.Locate(field)}: {field}");
     }
 
@@ -129,6 +165,13 @@ internal sealed class DefinitionFlags
             throw Bad("give a YAML or JSON file, or --name with --command or --docker_image");
         }
 
+        return new(Collect(values), path => Locate(path, given));
+    }
+
+    /// <summary>The fields whose flags are given.</summary>
+    public JsonObject Collect(FlagValues values)
+    {
+        var given = Array.FindAll(_fields, one => values.IsGiven(one.Flag));
         JsonObject definition = [];
         foreach (var one in given)
         {
@@ -139,14 +182,42 @@ internal sealed class DefinitionFlags
             }
         }
 
-        if (DefinitionLimits.Check(definition) is var (field, error)) throw Bad($"{Locate(field)}: {error}");
+        return DefinitionLimits.Check(definition) is var (field, error) ? throw Bad($"{Locate(field, given)}: {error}") : definition;
+    }
 
-        return new(definition, Locate);
+    /// <summary>The flag of a field, or the path itself if it has none.</summary>
+    public string Locate(string path) => Locate(path, []);
 
-        string Locate(string path) =>
-            Array.FindLast([.. _fields, .. given], one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
+    public static JsonArray Names(string? text) => new([.. text!.Split(',', StringSplitOptions.TrimEntries).Select(name => (JsonNode)name)]);
+
+    public static JsonObject Pairs(ImmutableArray<EnvironmentVariable> pairs) =>
+        pairs.CountBy(pair => pair.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice
+            ? throw Bad($"'{twice}' is given twice in --env or --labels: remove one")
+            : new(pairs.Select(pair => KeyValuePair.Create(pair.Name, (JsonNode?)pair.Value)));
+
+    private string Locate(string path, Field[] given) =>
+        Array.FindLast([.. _fields, .. given], one => path.StartsWith($"/{one.Path}", StringComparison.Ordinal)) is { } at
             ? $"--{at.Flag.Name}"
             : path;
+
+    private static IEnumerable<(string Variable, string Secret)> SecretPairs(string? text) =>
+        (text?.Split(',', StringSplitOptions.TrimEntries) ?? []).Select(pair => pair.Split('=') is [[_, ..] name, [_, ..] secret]
+            ? (name, secret)
+            : throw Bad("--secrets takes pairs such as DB_PASSWORD=shop-password, with the names of stored secrets"));
+
+    /// <summary>Each secret is its own alias.</summary>
+    private static JsonObject SecretAliases(string? text) => new(SecretPairs(text).Select(pair => pair.Secret).Distinct()
+        .Select(name => KeyValuePair.Create(name, (JsonNode?)new JsonObject { ["source"] = name })));
+
+    private static JsonObject Variables(FlagValues values)
+    {
+        var variables = Pairs(values.Get(TaskFlags.Environment));
+        foreach (var (name, secret) in SecretPairs(values.Get(Secrets)))
+        {
+            if (!variables.TryAdd(name, new JsonObject { ["secret"] = secret })) throw Bad($"'{name}' is given twice in --env or --secrets");
+        }
+
+        return variables;
     }
 
     private static CliException Bad(string message) => new(message, ExitCodes.BadUsage);
@@ -172,11 +243,6 @@ internal sealed class DefinitionFlags
             is { } other ? throw Bad($"--resources cannot have '{other}': give amounts of cpus, mem, disk and gpus, and the role in --role")
         : resources.List.FirstOrDefault(one => one.Name == name) is { } found ? JsonNode.Parse(found.ValueText)
         : null;
-
-    private static JsonObject Pairs(ImmutableArray<EnvironmentVariable> pairs) =>
-        pairs.CountBy(pair => pair.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice
-            ? throw Bad($"'{twice}' is given twice in --env or --labels: remove one")
-            : new(pairs.Select(pair => KeyValuePair.Create(pair.Name, (JsonNode?)pair.Value)));
 
     private static JsonNode Publication(string text) => text.Split("://") switch
     {

@@ -24,6 +24,9 @@ internal static class DefinitionText
         .. from id in definition.Uses ?? []
            let prefix = Routing.RouteLabels.PrefixOfUse(id)
            select ("uses", $"{id} at ${prefix}_HOST:${prefix}_PORT"),
+        ("priority", definition is { Priority: null, Preemptible: null }
+            ? null
+            : Join(", ", Cell(definition.Priority ?? 0), definition.Preemptible is true ? "preemptible" : null)),
         ("role", definition.Role),
         ("user", definition.User),
     ];

@@ -1,9 +1,12 @@
+using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Jobs;
 using MesosOrleans.Cli.Tasks;
 using MesosOrleans.Cli.Transport;
 using MesosOrleans.Flags;
+using MesosOrleans.Protocol;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Services;
@@ -12,10 +15,16 @@ namespace MesosOrleans.Cli.Services;
 internal static class JobCommands
 {
     private static readonly Flag<bool?> Now = Flag.OptionalValue("now", FlagKinds.Bool,
-        "Starts a run now. By default, only a job without a schedule does.").FromCommandLineOnly();
+        "Starts a run now. By default, only a job without a schedule or --after does.").FromCommandLineOnly();
 
     private static readonly Flag<int?> RunId =
         Flag.OptionalValue("run", FlagKinds.Integer(1, int.MaxValue, 1), "Stops only this run, and keeps the job.").FromCommandLineOnly();
+
+    private static readonly Flag<string?> AfterRuns = Flag.Optional("after", FlagKinds.Word,
+        "Runs that must succeed first, such as extract#3. A name alone means that job's latest run.").FromCommandLineOnly();
+
+    private static readonly Flag<bool> OnlyFailed =
+        Flag.Bool("failed", true, "Of an array, runs only the indices that have not succeeded.").FromCommandLineOnly();
 
     private static readonly Flag[] Waiting = [ServiceSession.Wait, ServiceSession.Timeout];
 
@@ -24,7 +33,13 @@ internal static class JobCommands
         Of("list", "Lists the jobs. This is the default.", List),
         Of("run [FILE]", "Creates or updates a job from flags, YAML or JSON. A job without a schedule runs now.", Run,
             [.. DefinitionFlags.Job.Flags, Now, .. Waiting]),
-        Of("start NAME", "Starts a run of an existing job now.", session => Start(session, Route(session)), Waiting),
+        Of("start NAME", "Starts a run of an existing job now.", StartWithFlags, [TaskFlags.Environment, AfterRuns, .. Waiting]),
+        Of("wait NAME", "Waits for a run to end. The exit code is 0 only if it succeeds.", Wait, JobRuns.RunId, ServiceSession.Timeout),
+        Of("retry NAME", "Opens a run again that has failed or was stopped.", Retry, [JobRuns.RunId, OnlyFailed, .. Waiting]),
+        Of("logs NAME", "Prints the output of a run, or of the indices of an array.", RunOutputs.Logs,
+            JobRuns.RunId, RunOutputs.Index, RunOutputs.Failed, RunOutputs.Stderr),
+        Of("collect NAME", "Saves the outputs of an array or batch in a directory, with summary.tsv.", RunOutputs.Collect,
+            JobRuns.RunId, RunOutputs.Out),
         Of("status NAME", "Shows a job and its latest runs.", Status),
         Of("history NAME", "Lists a job's runs, newest first.", History),
         Of("pause NAME", "Pauses the schedule. Active runs go on.", session => Switch(session, "pause")),
@@ -38,10 +53,17 @@ internal static class JobCommands
         ServiceSession.Command("job", usage, summary, usage.EndsWith(" NAME", StringComparison.Ordinal) ? Named(run) : run,
             ArgumentKind.Jobs, own);
 
-    private static string Route(ServiceSession session) =>
-        session.Name.Split('/').Skip(1).Any(part => part is "runs" or "pause" or "resume")
-        ? throw new CliException($"'{session.Values.Positional[0]}' is not a job's name; see 'mesos job list'", ExitCodes.BadUsage)
-        : $"jobs/{session.Name}";
+    /// <summary>The body that starts a run. Null if there is nothing to say, because an older silo refuses any other.</summary>
+    public static JsonObject? StartRequest(ImmutableArray<EnvironmentVariable> variables, string? after)
+    {
+        JsonObject request = [];
+        if (!variables.IsEmpty) request["env"] = DefinitionFlags.Pairs(variables);
+        if (after is not null) request["after"] = DefinitionFlags.Names(after);
+
+        return request.Count == 0 ? null : request;
+    }
+
+    private static string Route(ServiceSession session) => JobRuns.RouteOf(session);
 
     private static async Task List(ServiceSession session)
     {
@@ -53,7 +75,9 @@ internal static class JobCommands
     {
         var answer = await session.Get(Route(session));
         var job = answer.Read<JobAnswer>();
-        var reason = job.ActiveRuns.Any(JobText.WaitsForOffer) ? await session.Explain(WaitQuery.ForJob(job.Id)) : null;
+        var reason = job.ActiveRuns.Any(run => JobText.WaitsForOffer(run) || run.Array?.Waiting > 0)
+            ? await session.Explain(WaitQuery.ForJob(job.Id))
+            : null;
         session.Print(JobText.Status(job, reason), answer.Text);
     }
 
@@ -77,7 +101,7 @@ internal static class JobCommands
             : throw new CliException($"{session.Values.Positional[0]} holds a list: put each job in its own file", ExitCodes.BadUsage);
         var job = answer.Read<JobAnswer>();
         foreach (var line in JobText.Preview(job)) ServiceSession.Report(line);
-        if (session.Values.Get(Now) ?? job.Cron is null)
+        if (session.Values.Get(Now) ?? job is { Cron: null, After: null })
         {
             await Start(session, $"jobs/{job.Id}");
         }
@@ -87,10 +111,33 @@ internal static class JobCommands
         }
     }
 
-    private static async Task Start(ServiceSession session, string route)
+    private static Task StartWithFlags(ServiceSession session) =>
+        Start(session, Route(session), StartRequest(session.Values.Get(TaskFlags.Environment), session.Values.Get(AfterRuns)));
+
+    private static async Task Start(ServiceSession session, string route, JsonObject? request = null)
     {
-        var run = await Follow(session, route, await session.Send(HttpMethod.Post, $"{route}/runs"));
-        if (session.Values.Get(ServiceSession.Wait) && run.State != "succeeded")
+        var answer = await session.Send(HttpMethod.Post, $"{route}/runs", request, path => $"--{path.Split('/', '(')[1]}");
+        await Finish(session, route, answer, session.Values.Get(ServiceSession.Wait));
+    }
+
+    private static async Task Wait(ServiceSession session) =>
+        await Finish(session, Route(session), await JobRuns.Named(session).Choose(), waits: true);
+
+    private static async Task Retry(ServiceSession session)
+    {
+        if (!session.Values.Get(OnlyFailed)) throw new FlagException("a retry keeps what has succeeded; 'mesos job start' runs everything");
+
+        var runs = JobRuns.Named(session);
+        var run = (await runs.Choose()).Read<RunAnswer>();
+        var answer = await session.Send(HttpMethod.Post, $"{runs.RouteOf(run)}/retry");
+        await Finish(session, Route(session), answer, session.Values.Get(ServiceSession.Wait));
+    }
+
+    /// <summary>A run that has ended fails the command unless it has succeeded.</summary>
+    private static async Task Finish(ServiceSession session, string route, SiloAnswer answer, bool waits)
+    {
+        var run = await Follow(session, route, answer, waits);
+        if (run is { EndedAt: not null, State: not "succeeded" })
         {
             await session.ReportProblems("job", route["jobs/".Length..]);
             throw new CliException(JobText.Progress(run));
@@ -102,7 +149,8 @@ internal static class JobCommands
         var route = Route(session);
         if (session.Values.Get(RunId) is { } id)
         {
-            await Follow(session, route, await session.Send(HttpMethod.Delete, $"{route}/runs/{id}"));
+            var stopped = await session.Send(HttpMethod.Delete, $"{route}/runs/{id}");
+            await Follow(session, route, stopped, session.Values.Get(ServiceSession.Wait));
             return;
         }
 
@@ -117,19 +165,16 @@ internal static class JobCommands
         session.Print($"{(waits ? "removed" : "removing")} job {TerminalText.Escape(job.Id)}\n", answer.Text);
     }
 
-    private static async Task<RunAnswer> Follow(ServiceSession session, string route, SiloAnswer answer)
+    private static async Task<RunAnswer> Follow(ServiceSession session, string route, SiloAnswer answer, bool waits)
     {
-        var run = answer.Read<RunAnswer>();
-        var log = new ProgressLog(session);
-        while (session.Values.Get(ServiceSession.Wait) && run.EndedAt is null)
-        {
-            await log.Show([JobText.Progress(run)], JobText.WaitsForOffer(run) ? [run.JobId] : [], WaitQuery.ForJob);
-            await session.Pause();
-            answer = await session.Get($"{route}/runs/{run.Id}");
-            run = answer.Read<RunAnswer>();
-        }
+        if (waits) answer = await new JobRuns(session, route).Follow(answer);
 
-        if (run.TaskId is { } task)
+        var run = answer.Read<RunAnswer>();
+        if (run.Array is not null)
+        {
+            ServiceSession.Report($"for its outputs, run: mesos job collect {run.JobId} --run={run.Id}");
+        }
+        else if (run.TaskId is { } task)
         {
             ServiceSession.Report($"for its output, run: mesos logs {MesosOrleans.Tasks.TaskNames.Of(task, task)}");
         }

@@ -28,6 +28,8 @@ internal static class JobText
         ("problem", job.Failure),
         ("waiting", job.Failure is null ? waitReason : null),
         .. Task(job),
+        ("array", Join(", ", job.Lines is { } lines ? $"{lines} lines" : job.Array, job.Parallelism is { } most ? $"{most} at once" : null)),
+        ("webhook", job.WebhookProblem),
         ("overlap", job.Overlap),
         ("retries", Cell(job.Retries)),
         ("time limit", job.TimeLimitSeconds is { } limit ? DurationText.Format(TimeSpan.FromSeconds(limit)) : null),
@@ -46,7 +48,8 @@ internal static class JobText
         foreach (var run in runs)
         {
             var seconds = run.EndedAt - run.LaunchedAt is { } time ? $"{time.TotalSeconds:0.0}" : "-";
-            table.Add(Cell(run.Id), run.State, Time(run.PlannedAt)!, seconds, Cell(run.Attempts), Cell(run.Host), Cell(run.Message));
+            var attempts = run.Array is null ? Cell(run.Attempts) : "-";
+            table.Add(Cell(run.Id), run.State, Time(run.PlannedAt)!, seconds, attempts, Cell(run.Host), Cell(Detail(run)));
         }
 
         return table.Render();
@@ -55,12 +58,15 @@ internal static class JobText
     public static string Progress(RunAnswer run) => $"{run.JobId}: run {run.Id} " + run.State switch
     {
         "waiting" when Time(run.RetryAt) is { } at => $"retries at {at}: {Cell(run.Message)}",
+        "waiting" when run.WaitsFor is { } parents => $"waits for {parents}",
+        "running" when run.Array is { } counts => $"running: {Counts(counts, hasEnded: false)}",
         "starting" or "running" => $"{run.State} on {run.Host}, attempt {run.Attempts}",
         "waiting" => "waiting",
         var state => Join(": ", state, run.Message),
     };
 
-    public static bool WaitsForOffer(RunAnswer run) => run.State == "waiting" && run.RetryAt is null;
+    public static bool WaitsForOffer(RunAnswer run) =>
+        run is { State: "waiting", RetryAt: null, WaitsFor: null } or { State: "running", Array.Running: 0 };
 
     public static IEnumerable<string> Preview(JobAnswer job)
     {
@@ -70,7 +76,25 @@ internal static class JobText
         yield return $"{(job.Enabled ? "next" : "next, once resumed")}: {string.Join(", ", preview.Next.Select(time => Time(time)))}";
     }
 
-    private static string? Schedule(JobAnswer job) => job.Cron is { } cron ? $"{cron} ({job.TimeZone})" : null;
+    private static string? Detail(RunAnswer run) => Join(
+        "; ", run.WaitsFor is { } parents ? $"waits for {parents}" : null,
+        run.Array is { } counts ? Counts(counts, run.EndedAt is not null) : null,
+        run.Preemptions is { } times ? $"preemptions: {times}" : null, run.Message);
+
+    private static string Counts(ArrayAnswer counts, bool hasEnded)
+    {
+        (int Count, string State)[] others =
+            [(counts.Failed, "failed"), (counts.Stopped, "stopped"), (counts.Running, "running"), (counts.Waiting, hasEnded ? "not run" : "waiting")];
+        var texts = others.Where(one => one.Count > 0).Select(one => $", {one.Count} {one.State}");
+        return $"{counts.Succeeded} of {counts.Total} succeeded{string.Concat(texts)}";
+    }
+
+    private static string? Schedule(JobAnswer job) => job switch
+    {
+        { Cron: { } cron } => $"{cron} ({job.TimeZone})",
+        { After: { } parents } => $"after {string.Join(", ", parents.Select(id => id.TrimStart('/')))}",
+        _ => null,
+    };
 
     private static string? Next(JobAnswer job) =>
         job.Deleting ? "removing"

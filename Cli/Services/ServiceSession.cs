@@ -31,7 +31,7 @@ internal sealed class ServiceSession : IDisposable
     private readonly HashSet<string> _reported = [];
     private bool _hasAnswer;
 
-    private ServiceSession(string group, FlagValues values, CancellationToken interrupt)
+    public ServiceSession(string group, FlagValues values, CancellationToken interrupt)
     {
         (_group, Values) = (group, values);
         _client = new MasterHttp(values);
@@ -195,7 +195,7 @@ internal sealed class ServiceSession : IDisposable
         });
     }
 
-    private static async Task<int> Run(string group, FlagSet flags, string[] args, Func<ServiceSession, Task> command)
+    public static async Task<int> Run(string group, FlagSet flags, string[] args, Func<ServiceSession, Task> command)
     {
         if (!ProgramFlags.Read(flags, args, out var values, out var code))
         {
@@ -214,7 +214,7 @@ internal sealed class ServiceSession : IDisposable
             await command(session);
             return ExitCodes.Ok;
         }
-        catch (OperationCanceledException) when (session._cancel.IsCancellationRequested && flags.Flags.Contains(Wait))
+        catch (OperationCanceledException) when (session._cancel.IsCancellationRequested && flags.Flags.Contains(Timeout))
         {
             throw new CliException(
                 $"stopped waiting; work that has begun goes on, and 'mesos {group} list' shows it; 'mesos status' names any problem",

@@ -39,6 +39,10 @@ public sealed record AllocationOrders
     [Id(12)]
     internal ImmutableArray<string> Opened { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>By agent ID: the amounts of each <see cref="AgentHold"/>. Only the service scheduler changes them.</summary>
+    [Id(13)]
+    internal ImmutableDictionary<string, Values.Resources> Holds { get => field ?? []; init; }
+
     /// <summary>Whether a cordon keeps the agent from every framework.</summary>
     internal bool IsClosed(SlaveId slave, string hostname) => IsCordoned(slave, hostname) && !Opened.Contains(slave.Value);
 

@@ -8,6 +8,8 @@ internal enum JobAction
     Delete,
     StartRun,
     StopRun,
+    RetryRun,
+    AddLines,
 }
 
 internal enum JobRunState

@@ -22,7 +22,7 @@ internal sealed class AllocationOrdersStore(
     private static readonly ImmutableArray<(string, string?)> Selection =
     [
         (RecordKinds.Weight.Name, null), (RecordKinds.Deactivated.Name, null), (RecordKinds.Drain.Name, null),
-        (RecordKinds.OrdersImport.Name, ""), (RecordKinds.Cordon.Name, null),
+        (RecordKinds.OrdersImport.Name, ""), (RecordKinds.Cordon.Name, null), (AgentHold.Kind.Name, null),
     ];
 
     private readonly SemaphoreSlim _turn = new(1);
@@ -73,7 +73,8 @@ internal sealed class AllocationOrdersStore(
             throw new InvalidOperationException("another allocator changed the same order; try again");
         }
 
-        Current = orders.WithCordons(records.OfKind(RecordKinds.Cordon.Name).Select(record => record.Key));
+        var holds = codec.GetAll(records, AgentHold.Kind).ToImmutableDictionary(hold => hold.Key, hold => hold.Value.Total);
+        Current = orders.WithCordons(records.OfKind(RecordKinds.Cordon.Name).Select(record => record.Key)) with { Holds = holds };
         IsSettled = row is not null && await TryCopy(row, orders);
     }
 

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace MesosOrleans.Allocation;
 
 /// <summary>What operators order: kept, and told to the slaves that it is about.</summary>
-public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, IWithholdingGrain, IOpeningGrain
+public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, IWithholdingGrain, IOpeningGrain, IHoldsGrain
 {
     private readonly HashSet<SlaveId> _finishingDrains = [];
     private AllocationOrders? _applied;
@@ -65,6 +65,13 @@ public sealed partial class AllocatorGrain : ICordonsGrain, IDrainRecordsGrain, 
         _allocator.SetOrders(_applied);
         Ask();
         return Task.CompletedTask;
+    }
+
+    async Task<AllocationOrders> IHoldsGrain.RefreshHolds()
+    {
+        await Order(orders => orders);
+        await Task.WhenAll(_allocator.PlanRescindsForHolds().Select(slave => Tell(slave, grain => grain.RescindOffers())));
+        return await ReadOrders();
     }
 
     Task IDrainRecordsGrain.Finish(ImmutableDictionary<SlaveId, SlaveDrain> drains) => Order(orders =>

@@ -13,6 +13,7 @@ public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainIn
     private readonly GrainInterfaceType _idsMarker = interfaces.GetGrainInterfaceType(typeof(Registrar.IChosenIdsGrain));
     private readonly GrainInterfaceType _edgeMarker = interfaces.GetGrainInterfaceType(typeof(Routing.IAccessLogGrain));
     private readonly GrainInterfaceType _linkMarker = interfaces.GetGrainInterfaceType(typeof(Links.ILinkedSlaveGrain));
+    private readonly GrainInterfaceType _queueMarker = interfaces.GetGrainInterfaceType(typeof(Allocation.IHoldsGrain));
     private readonly GrainInterfaceType _changesMarker = interfaces.GetGrainInterfaceType(typeof(Registrar.IRegistryViewGrain));
 
     public bool IsComplete => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_marker));
@@ -30,6 +31,9 @@ public sealed class PartitionSupport(IClusterManifestProvider manifests, GrainIn
 
     /// <summary>An older silo would drop files, templates and mounts, and start no job for a deployment.</summary>
     internal bool PreparesTasks => TakesLinks;
+
+    /// <summary>An older silo would drop arrays, priorities and dependencies between runs, and know no holds.</summary>
+    internal bool HasQueue => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_queueMarker));
 
     /// <summary>An older silo does not say which slaves have changed, so readers must ask them all.</summary>
     internal bool LogsSlaveChanges => manifests.Current.Silos.Values.All(silo => silo.Interfaces.ContainsKey(_changesMarker));

@@ -35,6 +35,12 @@ internal sealed class AllocationSlave(SlaveId id)
     /// <summary>See <see cref="AllocationOrders.Opened"/>.</summary>
     public bool IsOpened { get; set; }
 
+    /// <summary>What the service scheduler keeps for waiting work. See <see cref="AllocationOrders.Holds"/>.</summary>
+    public Resources Kept { get; set; }
+
+    /// <summary>The part of <see cref="Unreserved"/> that other frameworks may be offered.</summary>
+    public Resources Unkept => Kept.IsEmpty ? Unreserved : Unreserved - Unreserved.Intersect(Kept);
+
     public string Hostname { get; set; } = "";
 
     /// <summary>Whether the whitelist has it, and no operator has deactivated it.</summary>
@@ -174,6 +180,15 @@ internal sealed class AllocationSlave(SlaveId id)
             var (framework, resources) = i < Held.Count ? Held[i] : Proposed[i - Held.Count];
             yield return new(framework.Holder, resources);
         }
+    }
+
+    /// <summary>Whether another framework than the service scheduler has an offer of room that is kept.</summary>
+    public bool OffersKeptRoom(Func<FrameworkRole, bool> isScheduler)
+    {
+        var bySchedulers = Offers().ToLookup(offer => isScheduler(offer.Holder), offer => offer.Resources.Unreserved);
+        var safe = bySchedulers[true].Aggregate(Unreserved, (sum, offer) => sum + offer);
+        var missing = Kept - Kept.Intersect(safe);
+        return bySchedulers[false].Any(offer => !offer.Intersect(missing).IsEmpty);
     }
 
     /// <summary>What tasks and executors use.</summary>

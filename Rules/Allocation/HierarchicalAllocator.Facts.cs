@@ -111,6 +111,7 @@ public sealed partial class HierarchicalAllocator
         slave.Hostname = view.Hostname;
         slave.Allowed = Allows(slave);
         slave.IsOpened = IsOpened(slave);
+        slave.Kept = KeptOn(slave);
         slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
         var before = slave.Held.Count;
         var available = view.Total;
@@ -197,11 +198,12 @@ public sealed partial class HierarchicalAllocator
         foreach (var slave in _slaveList)
         {
             if (slave.Allowed != Allows(slave) || slave.IsWithheld != _orders.IsWithheld(slave.Hostname)
-                || slave.IsOpened != IsOpened(slave))
+                || slave.IsOpened != IsOpened(slave) || slave.Kept != KeptOn(slave))
             {
                 Count(slave, -1);
                 slave.Allowed = Allows(slave);
                 slave.IsOpened = IsOpened(slave);
+                slave.Kept = KeptOn(slave);
                 slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
                 Count(slave, 1);
                 Mark(slave);
@@ -213,6 +215,8 @@ public sealed partial class HierarchicalAllocator
         && !_orders.IsClosed(slave.Id, slave.Hostname);
 
     private bool IsOpened(AllocationSlave slave) => !_orders.Opened.IsEmpty && _orders.IsCordoned(slave.Id, slave.Hostname);
+
+    private Resources KeptOn(AllocationSlave slave) => _orders.Holds.GetValueOrDefault(slave.Id.Value);
 
     private double WeightOf(string role) => _orders.Weights.GetValueOrDefault(role, _settings.Roles.GetValueOrDefault(role, 1));
 

@@ -93,6 +93,15 @@ public sealed partial class HierarchicalAllocator
             ? [.. _slaveList.Where(slave => slave.Offers().Any()).Select(slave => slave.Id)]
             : [];
 
+    /// <summary>The slaves on which another framework has an offer of room that the service scheduler holds.</summary>
+    internal List<SlaveId> PlanRescindsForHolds()
+    {
+        var held = _orders.Holds.Keys.Select(id => _slaves.GetValueOrDefault(new(id))).OfType<AllocationSlave>();
+        return [.. held.Where(slave => slave.OffersKeptRoom(IsScheduler)).Select(slave => slave.Id)];
+
+        bool IsScheduler(FrameworkRole holder) => _frameworks.GetValueOrDefault(holder)?.Accepts.HasFlag(AgentRestrictions.Drained) == true;
+    }
+
     /// <summary>Whether frameworks may have the role.</summary>
     public bool Knows(string role) => _settings.ImplicitRoles || _settings.Roles.ContainsKey(role);
 

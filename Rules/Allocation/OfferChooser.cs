@@ -58,7 +58,7 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
             return null;
         }
 
-        ResourceFeatures? shapedFor = null;
+        (ResourceFeatures Features, bool SeesKept)? shapedFor = null;
         var isOfUse = false;
         foreach (var client in role.Frameworks.Order)
         {
@@ -69,14 +69,18 @@ internal ref struct OfferChooser(AllocationSlave slave, QuotaLedger? quota)
             }
 
             var features = framework.Features & slave.Features;
-            if (features != shapedFor)
+
+            // A guarantee comes before a hold, so quota can go on counting held room as free.
+            var seesKept = slave.Kept.IsEmpty || framework.TakesRemainders || _isForGuarantee;
+            if ((features, seesKept) != shapedFor)
             {
-                shapedFor = features;
+                shapedFor = (features, seesKept);
+                var unreserved = seesKept ? slave.Unreserved : slave.Unkept;
                 var seesAll = features == slave.Features && !features.HasFlag(ResourceFeatures.Shared);
-                UnreservedPart = seesAll && !reserved.IsInherited ? Cut(role, slave.Unreserved) : null;
+                UnreservedPart = seesAll && !reserved.IsInherited ? Cut(role, unreserved) : null;
                 Offer = UnreservedPart is { } part
                     ? part + reserved.Resources
-                    : Cut(role, (slave.Unreserved + reserved.Resources).VisibleTo(features));
+                    : Cut(role, (unreserved + reserved.Resources).VisibleTo(features));
                 isOfUse = (UnreservedPart is not null && reserved.IsOfUse) || AllocationSlave.IsOfUse(Offer);
                 if (_isForGuarantee && !quota!.IsEntitled(role.Quota!, UnreservedPart ?? Offer.Unreserved))
                 {

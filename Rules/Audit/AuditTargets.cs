@@ -14,7 +14,8 @@ internal static partial class AuditTargets
         "id", "ids", "name", "kind", "role", "roles", "unixUsers", "newSecret", "instances", "machines", "hostname", "host", "hosts",
         "monitor", "action", "agent_id", "slaveId", "framework_id", "frameworkId", "task_id", "change", "force", "scale", "wipe", "dryRun",
         "forget_volumes", "mark_gone", "privileges", "ports", "sharedPorts", "ttlSeconds", "uses", "retireAfterSeconds",
-        "issuer", "clientId", "groupsClaim", "agentId", "from", "backup", "stop",
+        "issuer", "clientId", "groupsClaim", "agentId", "from", "backup", "stop", "priority", "maxPriority", "preemptsOtherTeams",
+        "webhookHosts", "after",
     };
 
     /// <summary>The fields whose objects may hold such names.</summary>

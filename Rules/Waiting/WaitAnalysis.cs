@@ -109,6 +109,12 @@ internal sealed class WaitAnalysis
         yield return _demand.ShortagesIn(agent, free).Select(lack => Obstacle.Has("used", lack.Name, $"{lack.Text} free"));
         if (!IsOffered(free)) yield return [TooSmallToOffer];
 
+        var held = _supply.Orders.Holds.GetValueOrDefault(agent.Info.Id!.Value.Value);
+        if (!held.IsEmpty && !Suffices(agent, free - free.Intersect(held)))
+        {
+            yield return [Obstacle.Is("hold", "", "held for waiting work, as 'mesos queue' shows")];
+        }
+
         var allowed = WithinQuota(free, _quotaWithoutOffers);
         yield return _demand.ShortagesIn(agent, allowed).Select(lack => OverQuota(lack.Text));
         if (!IsOffered(allowed)) yield return [OverQuota("too little for an offer")];

@@ -91,6 +91,14 @@ internal sealed record ServiceDefinition
     [Id(23)]
     public bool MovesOnDrain { get; init; }
 
+    /// <summary>Higher work gets room first. A change of this, or of <see cref="IsPreemptible"/>, replaces no copy.</summary>
+    [Id(24)]
+    public int Priority { get; init; }
+
+    /// <summary>Work of a higher priority may stop its tasks to get room.</summary>
+    [Id(25)]
+    public bool IsPreemptible { get; init; }
+
     public bool IsPod => Task.Pod is not null;
 
     /// <summary>Its own volumes, or those of its group, keep each copy on its machine.</summary>

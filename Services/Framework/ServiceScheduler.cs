@@ -214,6 +214,7 @@ internal sealed partial class ServiceScheduler(
             ExcuseOutage();
         }
 
+        _machine.WebhookCalls.ForEach(call => CallWebhook(call).Ignore());
         _machine.TakeFrameworksToEnd().ForEach(former => TearDown(former, cancel).Ignore());
         if (_machine.BeginSurvey(time.GetUtcNow()) is { } query)
         {
@@ -291,6 +292,12 @@ internal sealed partial class ServiceScheduler(
     {
         var (hasRun, problem) = await _prober.TryRun(probe);
         Post(hasRun ? _ => _machine.Services.Probed(probe, problem) : _ => _machine.Services.Skipped(probe));
+    }
+
+    private async Task CallWebhook(Jobs.WebhookCall call)
+    {
+        var problem = await WebhookSender.Send(call, time);
+        Post(turn => _machine.Jobs.Webhooks.Answered(call, problem, turn));
     }
 
     private async Task ReadAgents(AgentQuery query)

@@ -53,7 +53,8 @@ internal static class AppReader
         };
         service = ExternalVolumeFields.WithDefaults(service, app.Object("upgradeStrategy"), app);
         Validate(app, service, "instances", "upgradeStrategy");
-        return BackupFields.AddTo(WithDeadline(app, SetupFields.Complete(app, service)), app);
+        service = BackupFields.AddTo(WithDeadline(app, SetupFields.Complete(app, service)), app);
+        return QueueFields.AddTo(service, app);
     }
 
     public static ServiceDefinition WithDeadline(JsonFields app, ServiceDefinition service)

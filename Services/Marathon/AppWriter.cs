@@ -45,7 +45,7 @@ internal static class AppWriter
     public static JsonObject WithExtras(JsonObject json, ServiceDefinition app)
     {
         var update = app.Update;
-        return SetupFields.Write(json, app.Task).With(
+        return QueueFields.Write(SetupFields.Write(json, app.Task), app.Priority, app.IsPreemptible).With(
             ("everyAgent", app.EveryAgent), ("uses", RoutingFields.WriteUses(app.Task)), ("publish", RoutingFields.WritePublish(app)),
             ("backup", BackupFields.Write(app.Backup)), ("moveOnDrain", app.MovesOnDrain ? true : null),
             ("rollout", Fields(

@@ -13,7 +13,7 @@ internal static class JobJson
     private static readonly string[] ReadOnlyFields =
     [
         "version", "nextRunAt", "deleting", "activeRuns", "history", "successCount", "failureCount", "lastSuccessAt", "lastFailureAt",
-        "failure", "preview",
+        "failure", "preview", "webhookProblem",
     ];
 
     /// <summary>The definition may leave its ID to <paramref name="routeId"/>.</summary>
@@ -45,6 +45,7 @@ internal static class JobJson
             Dependencies = ServiceIds.ReadDependencies(fields, ServiceIds.Root + id),
             RunsOnChange = fields.Bool("runOnChange") ?? false,
         };
+        job = QueueFields.AddTo(job, fields);
         ValidateSchedule(fields, job, now);
         fields.Unsupported("run", "put cmd, cpus and the other fields of the task beside id");
         fields.Unsupported("schedule", "use cron and timeZone");
@@ -73,17 +74,16 @@ internal static class JobJson
             ("dependencies", definition.Dependencies.IsEmpty ? null : definition.Dependencies.ToJson(id => id)),
             ("runOnChange", definition.RunsOnChange ? true : null));
         json.Insert(0, "id", definition.Id);
-        return json.WithAnswer(new JobAnswer(
+        return QueueFields.Write(json, definition).WithAnswer(new JobAnswer(
             definition.Id, definition.Cron, definition.TimeZone, definition.Enabled, Lower(definition.Overlap), Lower(definition.Missed),
             definition.StartingDeadlineSeconds, definition.TimeLimitSeconds, definition.Retries, definition.RetryDelaySeconds,
             definition.HistoryLimit, definition.Version, job.NextRunAt, job.Deleting, job.Failure, job.SuccessCount, job.LastSuccessAt,
-            job.FailureCount, job.LastFailureAt, [.. job.Active.Select(run => Write(job, run))],
-            [.. job.History.Take(history).Select(run => Write(job, run))], preview));
+            job.FailureCount, job.LastFailureAt, [.. job.Active.Select(run => RunJson.Write(job, run))],
+            [.. job.History.Take(history).Select(run => RunJson.Write(job, run))], preview)
+        {
+            WebhookProblem = job.WebhookProblem,
+        });
     }
-
-    public static RunAnswer Write(Job job, JobRun run) => new(
-        run.Id, job.Definition.Id, Lower(run.State), run.Manual, run.Attempts, run.PlannedAt, run.LaunchedAt, run.EndedAt, run.RetryAt,
-        run.TaskId, run.AgentId, run.Host, run.Message, run.OutcomeUnknown);
 
     /// <summary>Null for a job without a schedule.</summary>
     public static SchedulePreview? Preview(JobDefinition job, DateTimeOffset now)
@@ -117,7 +117,7 @@ internal static class JobJson
         {
             var plain = new JobDefinition { Id = job.Id, Task = job.Task };
             fields.Check(job.TimeZone == plain.TimeZone, "timeZone", "needs cron");
-            fields.Check(job.Enabled, "enabled", "needs cron");
+            fields.Check(job.Enabled || !job.After.IsEmpty, "enabled", "needs cron or after");
             fields.Check(job.Missed == plain.Missed, "missed", "needs cron");
             fields.Check(job.StartingDeadlineSeconds == plain.StartingDeadlineSeconds, "startingDeadlineSeconds", "needs cron");
         }

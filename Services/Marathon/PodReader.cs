@@ -53,7 +53,7 @@ internal static class PodReader
         service = ExternalVolumeFields.WithDefaults(service, scheduling.Object("upgrade"), scheduling);
         ExternalVolumeFields.ValidateModes(pod, task.Pod!);
         AppReader.Validate(pod, service, "scaling/instances", "scheduling/upgrade");
-        return BackupFields.AddTo(AppReader.WithDeadline(pod, service), pod);
+        return QueueFields.AddTo(BackupFields.AddTo(AppReader.WithDeadline(pod, service), pod), pod);
     }
 
     /// <summary>As in Marathon 1.4, <c>maxInstances</c> only bounds the number beside it.</summary>

@@ -31,10 +31,27 @@ internal sealed class SchedulerMachine
     {
         (_settings, _recovery) = (settings, new(stored, turn));
         Services = new(stored, access, settings.Principal, _recovery, turn);
-        Jobs = new(stored, access, _recovery, Services.Capacity) { Uses = Services.Uses, Setups = Services.Setups };
+        Jobs = new(stored, access, _recovery, Services.Capacity)
+        {
+            Uses = Services.Uses,
+            Setups = Services.Setups,
+            Grants = Services.QueueGrants,
+            Usage = Services.Usage,
+        };
+        Jobs.Webhooks.Refusal = Services.QueueGrants.WebhookRefusal;
         _workloads = [Services, Volumes, Jobs];
         Services.Attach(Jobs);
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), settings, Services, _recovery, _workloads);
+        var (table, agents, copies) = Services.Parts;
+        var context = new QueueContext(table, agents, copies, Jobs, access)
+        {
+            Grants = Services.QueueGrants,
+            FrameworkId = () => Session.FrameworkId,
+            IsKeptWhole = agent => Session.KeptWhole.Contains(agent),
+            IsHelper = task => Volumes.Tasks.Any(helper => helper.Task == task),
+        };
+        Queue = new(stored, context, _recovery, turn);
+        QueueRequests = new(Queue, table, Jobs, Services.QueueGrants, access);
         Jobs.CorrectTimes(turn);
         if (_recovery.IsNew)
         {
@@ -52,15 +69,26 @@ internal sealed class SchedulerMachine
 
     public FrameworkSession Session { get; }
 
-    public DateTimeOffset? NextWake => new[] { Services.NextWake, Volumes.NextWake, Jobs.NextWake, Session.NextWake, SurveyAt }.Min();
+    public WorkQueue Queue { get; }
+
+    public QueueRequests QueueRequests { get; }
+
+    /// <summary>The calls that the last <see cref="Decide"/> found due. The host makes them once the turn is stored.</summary>
+    public List<WebhookCall> WebhookCalls { get; private set; } = [];
+
+    public DateTimeOffset? NextWake =>
+        new[] { Services.NextWake, Volumes.NextWake, Jobs.NextWake, Queue.NextWake, Session.NextWake, SurveyAt }.Min();
 
     private bool ListsAll =>
         _recovery.RestoredAt is not null || Services.NeedsAgents || Services.HasUnverifiedVolumes || Jobs.UnreachableAgents.Any()
-        || (_settings.WholeGpuMachines > 0 && Session.IsGatheringGpus);
+        || (_settings.WholeGpuMachines > 0 && Session.IsGatheringGpus) || Queue.NeedsAgents;
 
-    private DateTimeOffset? SurveyAt => ListsAll is var listsAll && (listsAll || !Services.IsEmpty || Jobs.AgentsToInspect.Any())
-        ? _pacing.DueAt(listsAll, Services.NeedsQuota)
-        : null;
+    private bool ReadsQuota => Services.NeedsQuota || Queue.NeedsQuota;
+
+    private DateTimeOffset? SurveyAt =>
+        ListsAll is var listsAll && (listsAll || !Services.IsEmpty || Jobs.AgentsToInspect.Any() || Queue.NeedsSurvey)
+            ? _pacing.DueAt(listsAll, ReadsQuota, Queue.IsHurried)
+            : null;
 
     public void Begin(Turn turn) => Services.Begin(turn);
 
@@ -69,14 +97,11 @@ internal sealed class SchedulerMachine
         Array.ForEach(_workloads, workload => workload.Advance(turn));
         Follow(turn);
         var offers = Session.OffersToMatch(turn).Where(pool => !_recovery.IsUnseen(pool.Offer.SlaveId.Value)).ToList();
-        foreach (var workload in offers.Count == 0 ? [] : _workloads)
-        {
-            // A drained agent offers only for the sake of its volumes. Services know of drains, and jobs do not.
-            offers.FindAll(pool => workload != Jobs || !Services.IsDrained(pool.Offer)).ForEach(offer => workload.Offer(offer, turn));
-            workload.Advance(turn);
-        }
+        if (offers.Count > 0) Match(offers, turn);
 
         Follow(turn);
+        Queue.Advance(turn);
+        WebhookCalls = _recovery.ExclusiveHold is null ? Jobs.Webhooks.TakeDue(turn) : [];
     }
 
     /// <summary>The frameworks that a restore has left over. The host tears each down and calls <see cref="FrameworkEnded"/>.</summary>
@@ -97,9 +122,11 @@ internal sealed class SchedulerMachine
         }
 
         HashSet<string> away = [.. Services.UnreachableAgents, .. Jobs.UnreachableAgents, .. _recovery.Unseen];
+        var query = new AgentQuery(ListsAll, ReadsQuota, []);
+        var (ofQueue, holds) = Queue.BeginSurvey();
         var agents = _recovery.Awaited.Union(Services.AgentsToInspect).Union(Volumes.Marks.AgentsToInspect).Union(Jobs.AgentsToInspect)
-            .Union(_facts?.Successors(away) ?? []);
-        return _pacing.Begin(new(ListsAll, Services.NeedsQuota, [.. agents]) { Opened = Volumes.DrainedAgentsInUse() }, now);
+            .Union(_facts?.Successors(away) ?? []).Union(ofQueue);
+        return _pacing.Begin(query with { Inspect = [.. agents], Opened = Volumes.DrainedAgentsInUse(), Holds = holds }, now);
     }
 
     /// <summary>Null means that the masters did not answer.</summary>
@@ -127,6 +154,27 @@ internal sealed class SchedulerMachine
 
         Services.Observe(facts);
         Jobs.Observe(facts, Session.FrameworkId, _settings.AgentTimeout, turn);
+
+        // The queue must not preempt for a demand that this turn's inputs have ended.
+        if (Queue.NeedsSurvey) Services.Advance(turn);
+
+        Queue.Observe(facts, turn);
+    }
+
+    /// <summary>The launch round of the services lets the jobs of higher priorities go first, so only the others are left here.</summary>
+    private void Match(List<OfferPool> offers, Turn turn)
+    {
+        offers.ForEach(Queue.Mark);
+        foreach (var workload in new IWorkload[] { Services, Volumes })
+        {
+            offers.ForEach(offer => workload.Offer(offer, turn));
+            workload.Advance(turn);
+        }
+
+        // A drained agent offers only for the sake of its volumes. Services know of drains, and jobs do not.
+        Jobs.Offer(offers.FindAll(pool => !Services.IsDrained(pool.Offer)), abovePriority: int.MinValue, turn);
+        Jobs.Advance(turn);
+        offers.ForEach(offer => Queue.NoteLaunches(offer, turn));
     }
 
     /// <summary>A step that has just begun starts its jobs, and a job's end begins the next step. Volumes stop and switch copies.</summary>

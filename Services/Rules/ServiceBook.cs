@@ -39,7 +39,8 @@ internal sealed class ServiceBook : IWorkload
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
         (Publishing, Uses) = (new(_table, stored, access), new(_table, access));
         Setups = new(_table, access.DefaultUser);
-        Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses, Setups.Volumes);
+        QueueGrants = new(stored, access);
+        Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses, Setups.Volumes, QueueGrants);
         Volumes = new(new(_table, _agents, _copies, _orphans, _releases, recovery), stored, access, principal);
         Adoption = new(_table, _deployments, _orphans, _releases, access);
         _copies.HoldKills();
@@ -54,6 +55,13 @@ internal sealed class ServiceBook : IWorkload
     public PublishRules Publishing { get; }
 
     public UseRules Uses { get; }
+
+    public QueueGrants QueueGrants { get; }
+
+    public UsageLedger Usage => _table.Usage;
+
+    /// <summary>What the queue reads and changes of the services.</summary>
+    public (ServiceTable Table, AgentDirectory Agents, CopyRules Copies) Parts => (_table, _agents, _copies);
 
     public TaskSetups Setups { get; }
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using MesosOrleans.Allocation;
 using MesosOrleans.Registrar;
+using MesosOrleans.Services.Jobs;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
@@ -41,7 +43,9 @@ internal static class ServiceRecords
     public static readonly ImmutableArray<string> Names =
     [
         Framework.Name, Service.Name, Version.Name, Copy.Name, Group.Name, Deployment.Name, Release.Name, Scale.Name, Orphan.Name,
-        Restored.Name, Recovery.Name, RecoveryAgent.Name, Grant.Name, Operation.Name, Backups.Name,
+        Restored.Name, Recovery.Name, RecoveryAgent.Name, Grant.Name, Operation.Name, Backups.Name, JobBook.Kind.Name, ArrayBook.Kind.Name,
+        ArrayBook.IndexKind.Name, ArrayBook.PageKind.Name, JobLines.Kind.Name, QueueGrant.Kind.Name, AgentHold.Kind.Name,
+        UsageLedger.Kind.Name,
     ];
 
     public static string KeyOf(ServiceDefinition version) => $"{version.Id}@{version.Version.ToUnixTimeMilliseconds()}";
@@ -192,6 +196,12 @@ internal sealed record ScaledVersion(
 
     [Id(7)]
     public bool MovesOnDrain { get; init; }
+
+    [Id(8)]
+    public int Priority { get; init; }
+
+    [Id(9)]
+    public bool IsPreemptible { get; init; }
 }
 
 /// <summary>How far the scheduler has come in finding what ran after the backup.</summary>

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using MesosOrleans.Allocation;
 using MesosOrleans.Connection;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Machines;
+using MesosOrleans.Partitions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
@@ -13,7 +15,8 @@ using MesosOrleans.Slaves;
 namespace MesosOrleans.Silo.Services;
 
 /// <summary>Connects the service scheduler through the silo's own client, which needs no credential or certificate.</summary>
-internal sealed class HostedCluster(IClusterClient client, RegistryViewClient registries, MasterSettings settings, IServiceAccess access)
+internal sealed class HostedCluster(
+    IClusterClient client, RegistryViewClient registries, MasterSettings settings, IServiceAccess access, PartitionSupport support)
     : IServiceCluster
 {
     private const int CallsAtOnce = 32;
@@ -42,8 +45,11 @@ internal sealed class HostedCluster(IClusterClient client, RegistryViewClient re
 
     public async Task<AgentFacts> ReadAgents(AgentQuery query)
     {
-        var views = await Inspect(query.Inspect);
         var orders = await client.Allocator().ReadOrders();
+        if (!query.HasHoldsOf(orders) && support.HasQueue) orders = await client.Allocator().AsReference<IHoldsGrain>().RefreshHolds();
+
+        // The views come after the holds, so that they show whether other frameworks' offers are rescinded.
+        var views = await Inspect(query.Inspect);
         if (!orders.Opened.SequenceEqual(query.Opened)) await client.Allocator().AsReference<IOpeningGrain>().Open(query.Opened);
 
         var usage = query.ReadsQuota ? await client.Allocator().AsReference<IQuotaGrain>().ReadUsage() : null;

@@ -14,7 +14,7 @@ namespace MesosOrleans.Silo.Services;
 internal sealed class ServicesGrain(
     RegistryRecordsClient registry, Serializer serializer, HostedCluster cluster, IServiceAccess access, ISiloGateways silos,
     ServiceInstruments instruments, IGrainFactory grains, SubmissionGate gate, ILogger<ServicesGrain> log)
-    : Grain, IServicesGrain, IJobsGrain, IVolumesGrain, IServiceRoutesGrain, IDisposable
+    : Grain, IServicesGrain, IJobsGrain, IVolumesGrain, IQueueGrain, IServiceRoutesGrain, IDisposable
 {
     private const int MaxChangeBytes = RecordSizes.MaxWrite - RecordSizes.MaxBatch;
 
@@ -92,6 +92,18 @@ internal sealed class ServicesGrain(
     public Task<JobResult> ChangeJob(JobChange change) =>
         _scheduler.Ask((machine, turn) => machine.Jobs.Change(change, turn), change.Principal);
 
+    public Task<IndexPage?> ReadIndices(IndexQuery query) => Read(machine => machine.Jobs.ReadIndices(query));
+
+    public Task<QueueView> ReadQueue(string? principal) => Read(machine => machine.QueueRequests.Read(principal));
+
+    public Task<ImmutableArray<WorkUsage>> ReadUsage(string? principal, DateTimeOffset since) =>
+        Read(machine => machine.QueueRequests.ReadUsage(principal, since));
+
+    public Task<ImmutableArray<QueueGrant>> ReadQueueGrants() => Read(machine => machine.QueueRequests.Grants);
+
+    public Task<ServiceResult> SetQueueGrant(string role, QueueGrant? grant) =>
+        _scheduler.Ask((machine, _) => machine.QueueRequests.SetGrant(role, grant));
+
     public Task<ImmutableArray<VolumeOperation>> ReadOperations(string? serviceId) => Read(machine => machine.Volumes.Read(serviceId));
 
     public Task<VolumeOperation?> FindOperation(string id) => Read(machine => machine.Volumes.Find(id));
@@ -130,7 +142,7 @@ internal sealed class ServicesGrain(
 
     private ServiceScheduler NewScheduler()
     {
-        var store = new RegistryServiceStore(registry, new(serializer), [.. ServiceRecords.Names, JobBook.Kind.Name], TimeProvider.System);
+        var store = new RegistryServiceStore(registry, new(serializer), ServiceRecords.Names, TimeProvider.System);
         return instruments.Scheduler = new(store, cluster, access, TimeProvider.System, log);
     }
 

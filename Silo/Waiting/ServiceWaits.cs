@@ -27,23 +27,41 @@ internal static class ServiceWaits
     };
 
     /// <summary>Returns null if the answer depends on the agents.</summary>
-    public static WaitExplanation? WithoutAgents(Job job) =>
-        job.Active.Where(run => run.State == JobRunState.Waiting).MinBy(run => run.RetryAt ?? default) switch
+    public static WaitExplanation? WithoutAgents(Job job)
+    {
+        if ((job.Failure ?? job.HoldReason) is { } reason) return WaitExplanation.WithoutAgents(true, reason);
+        if (job.Active.Any(run => JobRules.IsLaunchable(job, run) || (run.Array?.NeedsRoom == true && JobRules.MayLaunch(job, run))))
         {
-            _ when (job.Failure ?? job.HoldReason) is { } reason => WaitExplanation.WithoutAgents(true, reason),
-            { RetryAt: { } at } run =>
-                WaitExplanation.WithoutAgents(true, $"run {run.Id} is retried at {Time(at)}, because it failed{Detail(run.Message)}"),
-            not null => null,
-            _ when job.Active.FirstOrDefault(run => run.State == JobRunState.Unreachable) is { } away =>
-                WaitExplanation.WithoutAgents(true, $"run {away.Id} waits for the unreachable agent on {away.Host}"),
-            _ => WaitExplanation.WithoutAgents(false, job switch
-            {
-                { Active.IsEmpty: false } => "no run waits for an agent",
-                { NextRunAt: { } next } => $"the next run is due at {Time(next)}",
-                { Definition.Enabled: false } => "the schedule is paused",
-                _ => "the job runs only on request",
-            }),
-        };
+            return null;
+        }
+
+        if (job.Active.Select(run => DescribeWait(job, run)).FirstOrDefault(text => text is not null) is { } wait)
+        {
+            return WaitExplanation.WithoutAgents(true, wait);
+        }
+
+        return WaitExplanation.WithoutAgents(false, job switch
+        {
+            { Active.IsEmpty: false } => "no run waits for an agent",
+            { NextRunAt: { } next } => $"the next run is due at {Time(next)}",
+            { Definition.Enabled: false } => "the schedule is paused",
+            { Definition.After: [_, ..] parents } => $"the job runs after {string.Join(", ", parents)}",
+            _ => "the job runs only on request",
+        });
+    }
+
+    private static string? DescribeWait(Job job, JobRun run) => run switch
+    {
+        { IsBlocked: true } => $"run {run.Id} waits for {DependentRuns.DescribeWait(run)}",
+        { RetryAt: { } at } => $"run {run.Id} is retried at {Time(at)}, because it failed{Detail(run.Message)}",
+        { State: JobRunState.Waiting } when !JobRules.MayLaunch(job, run) => $"run {run.Id} waits for the run that it replaces to end",
+        { State: JobRunState.Unreachable } => $"run {run.Id} waits for the unreachable agent on {run.Host}",
+        { State: JobRunState.Running, IsRestored: false, Array: { Waiting: > 0 } counts } =>
+            counts.Running >= (job.Definition.Parallelism ?? ArrayRun.MaxActive)
+                ? $"run {run.Id} has {counts.Running} tasks, which is its limit"
+                : $"the other indices of run {run.Id} wait for their retries",
+        _ => null,
+    };
 
     private static string Time(DateTimeOffset time) => time.ToString("u", CultureInfo.InvariantCulture);
 

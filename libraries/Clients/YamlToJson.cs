@@ -20,6 +20,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
         "id", "cmd", "args", "env", "labels", "user", "role", "acceptedResourceRoles", "constraints", "dependencies", "command", "image",
         "parameters", "name", "portName", "path", "containerPath", "hostPath", "destPath", "cron", "timeZone", "secret", "source",
         "uses", "host", "agents", "environment", "mountPath", "endpoint", "content", "base64", "volume", "aliases", "argv",
+        "after", "array", "failureWebhook", "schedule", "parents", "arguments",
         DeclaredVariables.Field,
     ];
 
@@ -27,7 +28,7 @@ internal sealed class YamlToJson(string text, DefinitionFile file)
     private static readonly HashSet<string> MayBeBlank =
     [
         "env", "labels", "fetch", "uris", "constraints", "dependencies", "healthChecks", "readinessChecks", "volumes", "parameters", "uses",
-        "publish", "jobs", "environment", "endpoints", "volumeMounts", "artifacts", "files", "mounts", "aliases",
+        "publish", "jobs", "environment", "endpoints", "volumeMounts", "artifacts", "files", "mounts", "aliases", "after",
         DeclaredVariables.Field,
     ];
 

@@ -30,7 +30,7 @@ internal sealed record JobChange([property: Id(0)] JobAction Action, [property: 
     [Id(2)]
     public JobDefinition? Definition { get; init; }
 
-    /// <summary>The run to stop.</summary>
+    /// <summary>The run to stop or retry.</summary>
     [Id(3)]
     public long RunId { get; init; }
 
@@ -40,6 +40,18 @@ internal sealed record JobChange([property: Id(0)] JobAction Action, [property: 
 
     [Id(5)]
     public string? Principal { get; init; }
+
+    /// <summary>The variables of the run to start.</summary>
+    [Id(6)]
+    public ImmutableArray<Protocol.EnvironmentVariable> Variables { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The runs that the run to start waits for. One without a number stands for its job's latest.</summary>
+    [Id(7)]
+    public ImmutableArray<RunParent> After { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The lines to add.</summary>
+    [Id(8)]
+    public ImmutableArray<JobLine> Lines { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>The job after a change, or why the change was refused.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.Services.Jobs;
@@ -60,6 +61,16 @@ internal sealed record Job
     /// <summary>Set in answers for a job with mounts, and not stored.</summary>
     [Id(14)]
     public VolumeHome? Home { get; init; }
+
+    /// <summary>The failures that the webhook has yet to hear of, oldest first.</summary>
+    [Id(15)]
+    public ImmutableArray<FailureNotice> Notices { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Why the last call of the webhook has failed. The next one that arrives clears it.</summary>
+    [Id(16)]
+    public string? WebhookProblem { get; init; }
+
+    public JobRun? FindRun(long id) => Active.Concat(History).FirstOrDefault(run => run.Id == id);
 }
 
 /// <summary>One run of a job. The task, agent and message are those of its latest attempt.</summary>
@@ -153,5 +164,56 @@ internal sealed record JobRun
     [Id(23)]
     public int Refusals { get; init; }
 
-    public bool HasTask => State is JobRunState.Starting or JobRunState.Running or JobRunState.Unreachable or JobRunState.Stopping;
+    /// <summary>Set if this stands for one index of an array. Its ID is then that of the array's run.</summary>
+    [Id(24)]
+    public int? Index { get; init; }
+
+    /// <summary>Set for the run of an array, which has no task of its own. The stored counts are those of its end.</summary>
+    [Id(25)]
+    public ArrayCounts? Array { get; init; }
+
+    /// <summary>Given for this run alone. They come before the job's own.</summary>
+    [Id(26)]
+    public ImmutableArray<EnvironmentVariable> Variables { get => field.IsDefault ? [] : field; init; }
+
+    [Id(27)]
+    public ImmutableArray<RunParent> Parents { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Not all parents have succeeded. It stays set if the run ends for that reason.</summary>
+    [Id(28)]
+    public bool AwaitsParents { get; init; }
+
+    /// <summary>The run that set this one off, directly or not, as <c>JOB#RUN</c>. Null for a run without such a cause.</summary>
+    [Id(29)]
+    public string? Origin { get; init; }
+
+    /// <summary>The current attempt is stopping to make room, so the run waits again.</summary>
+    [Id(30)]
+    public bool IsPreempted { get; init; }
+
+    /// <summary>The attempts that were preempted. They use up no retry.</summary>
+    [Id(31)]
+    public int Preemptions { get; init; }
+
+    /// <summary>What the current attempt uses. It is empty in a record of format version 3.</summary>
+    [Id(32)]
+    public Resources Resources { get; init; }
+
+    /// <summary>The role of the current attempt, which an update may have changed since.</summary>
+    [Id(33)]
+    public string? Role { get; init; }
+
+    /// <summary>How often a person has opened the run again after its end.</summary>
+    [Id(34)]
+    public int Round { get; init; }
+
+    /// <summary>The run has begun and not ended.</summary>
+    public bool IsUnderWay => State is JobRunState.Starting or JobRunState.Running or JobRunState.Unreachable or JobRunState.Stopping;
+
+    public bool HasTask => IsUnderWay && Array is null;
+
+    public bool IsBlocked => AwaitsParents && EndedAt is null;
+
+    /// <summary>False for a time that the schedule has skipped or missed.</summary>
+    public bool WasWanted => State is not (JobRunState.Skipped or JobRunState.Missed) || !Parents.IsEmpty;
 }

@@ -67,4 +67,41 @@ internal sealed record JobDefinition
     /// <summary>A file that changes the job runs it, even if nothing depends on it.</summary>
     [Id(16)]
     public bool RunsOnChange { get; init; }
+
+    /// <inheritdoc cref="ServiceDefinition.Priority"/>
+    [Id(17)]
+    public int Priority { get; init; }
+
+    /// <inheritdoc cref="ServiceDefinition.IsPreemptible"/>
+    [Id(18)]
+    public bool IsPreemptible { get; init; }
+
+    /// <summary>The indices of each run, as <see cref="IndexSet"/> reads them.</summary>
+    [Id(19)]
+    public string? Array { get; init; }
+
+    /// <summary>The most indices of a run that have a task at once. Null means as many as fit.</summary>
+    [Id(20)]
+    public int? Parallelism { get; init; }
+
+    /// <summary>How many lines the job has as a batch. Their numbers are its indices.</summary>
+    [Id(21)]
+    public int Lines { get; init; }
+
+    /// <summary>The IDs of the jobs whose runs each give this job a run, if they succeed.</summary>
+    [Id(22)]
+    public ImmutableArray<string> After { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The URL that hears of each failed run.</summary>
+    [Id(23)]
+    public string? FailureWebhook { get; init; }
+
+    /// <summary>Only an attempt with an unknown outcome is retried.</summary>
+    [Id(24)]
+    public bool RetriesOnlyLost { get; init; }
+
+    public bool IsArray => Array is not null || Lines > 0;
+
+    /// <summary>A scheduler of format version 3 would drop what this job says.</summary>
+    public bool NeedsQueue => IsArray || Priority != 0 || IsPreemptible || !After.IsEmpty || FailureWebhook is not null || RetriesOnlyLost;
 }

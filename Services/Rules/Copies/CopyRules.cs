@@ -242,6 +242,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases)
             service.Progress = task.StagedAt <= service.Definition.Version ? service.Progress with { At = table.Now } : service.Progress;
         }
 
+        table.Usage.Add(UsageSpan.Of(copy), table.Turn);
         table.Put(copy, copy.Record with
         {
             Task = task,

@@ -19,7 +19,7 @@ internal sealed class DeploymentJobs(ServiceTable table, IServiceAccess access)
             return Start(entry, job);
         }
 
-        if (job.Active.Concat(job.History).FirstOrDefault(one => one.Id == entry.RunId) is not { } run)
+        if (job.FindRun(entry.RunId.Value) is not { } run)
         {
             return (entry, $"Run {entry.RunId} of job {entry.JobId} has left the history, so its outcome is unknown.");
         }
@@ -31,8 +31,9 @@ internal sealed class DeploymentJobs(ServiceTable table, IServiceAccess access)
             return (entry, null);
         }
 
-        var failure = run.EndedAt is null ? job.Failure : run.Message ?? "it has failed";
-        return (entry, failure is null ? null : $"Run {run.Id} of job {entry.JobId} did not succeed: {failure}");
+        if (run.EndedAt is not null) return (entry, RunGate.FailureOf(entry.JobId, run.Id, run.State, run.Message));
+
+        return (entry, job.Failure is null ? null : RunGate.DescribeFailure(entry.JobId, run.Id, job.Failure));
     }
 
     /// <summary>Killing a migration halfway could do harm, so only a run that has not begun is stopped.</summary>
@@ -47,7 +48,8 @@ internal sealed class DeploymentJobs(ServiceTable table, IServiceAccess access)
     /// <summary>An active run may have an older definition, so it neither counts for the deployment nor overlaps with its run.</summary>
     private (DeploymentJob, string?) Start(DeploymentJob entry, Job job)
     {
-        entry = entry with { BlockedBy = job.Active.FirstOrDefault()?.Id, AwaitedService = FindUnhealthyDependency(job.Definition) };
+        var active = job.Active.FirstOrDefault(run => !run.IsBlocked);
+        entry = entry with { BlockedBy = active?.Id, AwaitedService = FindUnhealthyDependency(job.Definition) };
         if (entry is not { BlockedBy: null, AwaitedService: null })
         {
             return (entry, null);

@@ -38,7 +38,7 @@ internal sealed class JobPlan
 
     /// <summary>The jobs whose definitions the change alters.</summary>
     public IEnumerable<JobDefinition> Changed => _given.Values.Where(job =>
-        _table.Jobs?.Find(job.Id) is not { } stored || !DefinitionComparer.HasSameConfig(stored.Definition, job));
+        _table.Jobs?.Find(job.Id) is not { } stored || !DefinitionComparer.HasSameWork(stored.Definition, job));
 
     public static string NodeOf(JobDefinition job) => NodePrefix + job.Id;
 
@@ -52,7 +52,7 @@ internal sealed class JobPlan
         from target in targets
         where _plan.After(target) is not { } service || !Work.Of(service).HasSameOwner(owner, _defaultUser)
         let job = Find(target[1..])
-        where job is not null && Work.Of(job).HasSameOwner(owner, _defaultUser)
+        where job is not null && RunGate.MayWaitFor(owner, job, _defaultUser)
         select job;
 
     /// <summary>The dependencies of the groups above do not count, because another owner may have written them.</summary>

@@ -3,7 +3,7 @@ namespace MesosOrleans.Services;
 /// <summary>Checks the rights of users' requests, and carries them out.</summary>
 internal sealed class ServiceRequests(
     ServiceTable table, DeploymentRules deployments, CopyRules copies, OrphanVolumes orphans, IServiceAccess access,
-    PublishRules publishing, UseRules uses, GroupVolumes volumes)
+    PublishRules publishing, UseRules uses, GroupVolumes volumes, QueueGrants grants)
 {
     /// <param name="change">The request.</param>
     /// <param name="sizeError">Says why the new definitions are too large to store.</param>
@@ -113,7 +113,7 @@ internal sealed class ServiceRequests(
         var stored = touched.SelectMany(InUse).Concat(plan.Reverts is null ? [] : plan.Edits.Select(edit => edit.After));
         return Forbidden(plan.Change.Principal, stored) ?? ForbiddenToRun(plan)
             ?? ForbiddenJobs(plan.Change.Principal, plan.Jobs.Runs.Concat(plan.Change.Force ? plan.Locks.SelectMany(JobsOf) : []))
-            ?? table.Jobs?.Refusal(plan.Change, table.Now)
+            ?? table.Jobs?.Requests.Refusal(plan.Change, table.Turn) ?? grants.Refusal(plan)
             ?? Unlaunchable(plan) ?? RefusedByGate(plan, gateRefusals)
             ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) ?? volumes.Refusal(plan) : null) ?? publishing.Refusal(plan)
             ?? plan.Edits.Select(edit => orphans.Denial(edit) ?? orphans.Conflict(edit)).FirstOrDefault(no => no is not null)

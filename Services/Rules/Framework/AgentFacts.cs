@@ -3,6 +3,7 @@ using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 using MesosOrleans.Slaves;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
 
@@ -14,6 +15,11 @@ internal sealed record AgentQuery(bool ListsAll, bool ReadsQuota, ImmutableArray
 {
     /// <summary>The drained agents that should still offer to the scheduler, sorted.</summary>
     public ImmutableArray<string> Opened { get; init; } = [];
+
+    /// <summary>The stored holds. The allocator must read them again if it has others.</summary>
+    public ImmutableDictionary<string, Resources> Holds { get; init; } = [];
+
+    public bool HasHoldsOf(AllocationOrders orders) => Holds.Count == orders.Holds.Count && Holds.All(orders.Holds.Contains);
 }
 
 /// <summary>What offers do not tell, and a framework outside the silos would read from <c>/machines</c> and <c>/slaves</c>.</summary>
@@ -37,6 +43,15 @@ internal sealed record AgentFacts(
     /// <summary>The roles that have a limit. Null unless asked for.</summary>
     public ImmutableHashSet<string>? Limited { get; init; }
 
+    /// <summary>Null unless asked for.</summary>
+    public UsageReport? Usage { get; init; }
+
+    /// <summary>The room that the allocator keeps from other frameworks, by agent ID. The views are newer than this.</summary>
+    public ImmutableDictionary<string, Resources> Holds { get; init; } = [];
+
+    /// <summary>The host names, in lower case, of the machines that offer only their reservations.</summary>
+    public ImmutableHashSet<string> Sick { get; init; } = [];
+
     public static AgentFacts Of(
         AllocationOrders orders, IEnumerable<SlaveInfo>? agents, Func<SlaveId, bool> isUnreachable, IEnumerable<SlaveView> views,
         UsageReport? usage)
@@ -46,6 +61,9 @@ internal sealed record AgentFacts(
             [.. orders.Cordons, .. orders.Drains.Keys.Select(id => id.Value)], [.. orders.Deactivated.Select(id => id.Value)],
             byOutage?[false].ToDictionary(agent => agent.Id!.Value.Value))
         {
+            Usage = usage,
+            Holds = orders.Holds,
+            Sick = [.. orders.Withheld],
             Unreachable = [.. byOutage?[true] ?? []],
             Inspected = [.. views.Where(view => view.Connected)],
             Limited = usage?.Roles.Where(role => role.Value.Quota.Limits.Count > 0).Select(role => role.Key).ToImmutableHashSet(),

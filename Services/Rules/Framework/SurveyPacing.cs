@@ -12,8 +12,8 @@ internal sealed class SurveyPacing
     public DateTimeOffset AskedAt { get; private set; }
 
     /// <summary>Null while a survey is under way.</summary>
-    public DateTimeOffset? DueAt(bool listsAll, bool readsQuota) =>
-        _restedAt + ((listsAll && !_last.ListsAll) || (readsQuota && !_last.ReadsQuota) ? ShortPause : Pause);
+    public DateTimeOffset? DueAt(bool listsAll, bool readsQuota, bool isHurried = false) =>
+        _restedAt + (isHurried || (listsAll && !_last.ListsAll) || (readsQuota && !_last.ReadsQuota) ? ShortPause : Pause);
 
     public AgentQuery Begin(AgentQuery query, DateTimeOffset now)
     {

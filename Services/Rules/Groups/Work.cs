@@ -24,5 +24,5 @@ internal sealed record Work(string Id, TaskTemplate Task, string? Principal)
     /// <summary>A volume moves a service from the role "*" to another.</summary>
     public bool HasSameRole(Work other) => Plain(Task.Role) == Plain(other.Task.Role);
 
-    private static string Plain(string role) => role == ChangePlan.VolumeRole ? "*" : role;
+    public static string Plain(string role) => role == ChangePlan.VolumeRole ? "*" : role;
 }

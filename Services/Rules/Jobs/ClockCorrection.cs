@@ -31,6 +31,6 @@ internal static class ClockCorrection
         return next;
     }
 
-    private static JobRun Repair(JobDefinition job, JobRun run, DateTimeOffset now) =>
+    public static JobRun Repair(JobDefinition job, JobRun run, DateTimeOffset now) =>
         run.RetryAt > now + RunRules.MaxRetryDelay(job) + MinCorrection ? run with { RetryAt = now } : run;
 }

@@ -5,6 +5,9 @@ using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Services.Jobs;
 
+/// <summary>A run, or an index of an array, that has a task. <c>Array</c> is null for a run.</summary>
+internal sealed record JobAttempt(JobDefinition Definition, JobRun Run, ArrayRun? Array);
+
 /// <summary>
 /// All jobs, as a workload of the scheduler. A run starts once because it is stored together with the schedule's next time, and its task
 /// ID is stored before the launch. After a failover, reconciliation tells whether that launch arrived.
@@ -22,12 +25,14 @@ internal sealed class JobBook : IWorkload
     private readonly IServiceAccess _access;
     private readonly Recovery _recovery;
     private readonly SharedCapacity _capacity;
+    private readonly JobGraph _graph;
     private readonly Dictionary<string, (TaskStatus Status, DateTimeOffset Since)> _missing = [];
     private readonly HashSet<string> _unreachable = [];
     private readonly SortedDictionary<string, Job> _jobs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _jobOfTask = [];
     private readonly Dictionary<string, DateTimeOffset> _wakes = [];
     private readonly HashSet<string> _launchable = [];
+    private readonly Dictionary<string, int> _preemptible = [];
 
     /// <summary>Stored tasks that may have ended during the outage. Until that is known, they must not time out or skip a run.</summary>
     private readonly HashSet<string> _unconfirmed;
@@ -37,57 +42,73 @@ internal sealed class JobBook : IWorkload
     public JobBook(IStoredRecords records, IServiceAccess access, Recovery recovery, SharedCapacity capacity)
     {
         (_access, _recovery, _capacity) = (access, recovery, capacity);
+        _graph = new(Find, Store, access.DefaultUser);
+        Webhooks = new(Find, Store);
         foreach (var job in records.All(Kind).Values)
         {
             Index(job);
         }
 
-        _unconfirmed = [.. _jobOfTask.Keys];
+        Arrays = new(records, capacity, Find);
+        Requests = new(this, _graph, access, capacity);
+        _unconfirmed = [.. _jobOfTask.Keys, .. Arrays.TaskIds];
     }
 
     public UseRules? Uses { get; init; }
 
     public TaskSetups? Setups { get; init; }
 
+    public QueueGrants? Grants { get; init; }
+
+    public UsageLedger? Usage { get => Arrays.Usage; init => Arrays.Usage = value; }
+
+    public ArrayBook Arrays { get; }
+
+    public JobRequests Requests { get; }
+
+    public FailureWebhooks Webhooks { get; }
+
     public IEnumerable<JobDefinition> Definitions => _jobs.Values.Where(job => !job.Deleting).Select(job => job.Definition);
 
-    public IEnumerable<string> Roles => _jobs.Values.Select(job => job.Definition.Task.Role);
+    public IEnumerable<string> Roles =>
+        _jobs.Values.Select(job => job.Definition.Task.Role).Concat(Arrays.Open.Select(array => array.Record.Task.Role));
 
-    public IEnumerable<string> WantedRoles => _launchable.Select(id => _jobs[id].Definition.Task.Role);
+    public IEnumerable<string> WantedRoles => Launches().Select(launch => launch.Definition.Task.Role);
+
+    public bool HasLaunchable => LaunchableIds().Any();
+
+    public int? LowestPreemptible => _preemptible.Values.Min(priority => (int?)priority);
+
+    public IEnumerable<JobAttempt> Attempts => _jobOfTask.Keys.Concat(Arrays.TaskIds).Select(task => FindAttempt(task)!);
 
     public IEnumerable<(TaskId Task, SlaveId Agent)> Tasks =>
-        _jobs.Values.SelectMany(Launched).Select(run => (new TaskId(run.TaskId!), new SlaveId(run.AgentId!)));
+        Attempts.Select(one => (new TaskId(one.Run.TaskId!), new SlaveId(one.Run.AgentId!)));
 
-    public DateTimeOffset? NextWake => _recovery.ExclusiveHold is null ? _wakes.Min(wake => (DateTimeOffset?)wake.Value) : null;
+    public DateTimeOffset? NextWake => _recovery.ExclusiveHold is null
+        ? _wakes.Values.Select(at => (DateTimeOffset?)at).Concat(Arrays.Open.Select(array => array.NextWake)).Append(Webhooks.NextWake).Min()
+        : null;
 
     public IEnumerable<string> AgentsToInspect => _missing.Values.Select(one => one.Status.SlaveId?.Value).OfType<string>();
 
-    public IEnumerable<string> UnreachableAgents => _unreachable.SelectMany(id => Launched(_jobs[id])).Select(run => run.AgentId!);
+    public IEnumerable<string> UnreachableAgents =>
+        _unreachable.SelectMany(id => Launched(_jobs[id])).Select(run => run.AgentId!).Concat(Arrays.UnreachableAgents);
 
     public ImmutableArray<Job> Read(string? id) =>
         id is null ? [.. _jobs.Values.Select(Shown)] : _jobs.TryGetValue(id, out var job) ? [Shown(job)] : [];
 
+    public IndexPage? ReadIndices(IndexQuery query) =>
+        Arrays.Find(query.JobId, query.RunId) is { } array ? ArrayViews.Read(array, Arrays.Lines, query) : null;
+
     public Job? Find(string id) => _jobs.GetValueOrDefault(id);
 
-    /// <summary>Checks the jobs that come with a change of services, which may be the ones that they use and mount.</summary>
-    public ServiceResult? Refusal(ServiceChange beside, DateTimeOffset now)
-    {
-        List<(string, IEnumerable<Holding>)> holdings = [];
-        foreach (var change in beside.Jobs.Select(job => job with { Principal = beside.Principal }))
-        {
-            var stored = Find(change.Id);
-            JobResult result = null!;
-            var error = RuleFailure.Catch(() => result = Decide(change, stored, now, isBesideServices: true));
-            if (error is not null) return Refusals.Invalid("/jobs", error);
-            if (result.Job is not { } job) return Refusals.Of(result.Refusal!.Value, result.Message!) with { Path = "/jobs" };
+    public bool Knows(string task) => FindAttempt(task) is not null;
 
-            if (!ReferenceEquals(job, stored)) holdings.Add((Holding.KeyOfJob(change.Id), Holding.Of(job.Definition)));
-        }
+    public IEnumerable<QueuedWork> Queued(DateTimeOffset now) => Launches().Select(launch => QueuedOf(launch, now));
 
-        return holdings.Count > 1 && _capacity.Refusal(beside.Principal, holdings) is { } full ? Refusals.Invalid("/jobs", full) : null;
-    }
+    public QueuedWork? FindQueued(string? id, DateTimeOffset now) =>
+        id is not null && NextLaunch(id) is { } launch ? QueuedOf(launch, now) : null;
 
-    /// <summary>The change must have passed <see cref="Refusal"/> in this turn.</summary>
+    /// <summary>The change must have passed <see cref="JobRequests.Refusal"/> in this turn.</summary>
     public void Put(ServiceChange beside, Turn turn)
     {
         foreach (var change in beside.Jobs)
@@ -101,8 +122,9 @@ internal sealed class JobBook : IWorkload
 
     public JobRun StartRun(string id, Turn turn)
     {
-        Store(JobRules.Start(_jobs[id], turn.Now, manual: true, turn.Now), turn);
-        return _jobs[id].Active[^1];
+        var run = JobRules.NewRun(_jobs[id], turn.Now) with { Manual = true };
+        Store(JobRules.Start(_jobs[id], run, turn.Now), turn);
+        return _jobs[id].FindRun(run.Id) ?? run;
     }
 
     public void StopIfWaiting(string id, long runId, string reason, Turn turn)
@@ -118,7 +140,25 @@ internal sealed class JobBook : IWorkload
         if (Find(id) is { } job && job.OwesRun != owes) Store(job with { OwesRun = owes }, turn);
     }
 
-    public void Restored(Turn turn) => _jobs.Values.ToList().ForEach(job => Apply(job, () => RunAdoption.Restored(job, turn.Now), turn));
+    public void Preempt(string task, string reason, Turn turn)
+    {
+        var attempt = FindAttempt(task)!;
+        Store(attempt, RunRules.Preempt(attempt.Run, reason), turn);
+    }
+
+    /// <summary>A blocked run ends with the other waiting ones, so no job must pass its ends on to the next.</summary>
+    public void Restored(Turn turn)
+    {
+        foreach (var job in _jobs.Values.ToList())
+        {
+            Write(Guarded(job, () => RunAdoption.Restored(job, turn.Now)), turn);
+        }
+
+        foreach (var array in Arrays.Open)
+        {
+            Arrays.ChangeActive(array, run => RunAdoption.Restored(run, turn.Now), turn);
+        }
+    }
 
     /// <summary>Call this when the book is loaded. The scheduler starts anew whenever it sees the clock go back.</summary>
     public void CorrectTimes(Turn turn)
@@ -129,14 +169,28 @@ internal sealed class JobBook : IWorkload
             RuleFailure.Catch(() => repaired = ClockCorrection.Repair(job, turn.Now));
             if (repaired is not null) Store(repaired, turn);
         }
+
+        foreach (var array in Arrays.Open)
+        {
+            Arrays.ChangeActive(array, run => ClockCorrection.Repair(array.Definition, run, turn.Now), turn);
+        }
     }
 
     public void Adopt(TaskSummary task, SlaveView agent, Turn turn)
     {
-        if (RunAdoption.Adopt(task, agent, id => _jobs.GetValueOrDefault(id), turn.Now) is { } job)
+        if (RunAdoption.Parse(task.TaskId) is not { } name) return;
+
+        if (name.Index is not { } index)
         {
-            Store(job, turn);
+            if (RunAdoption.Adopt(name, task, agent, Find, turn.Now) is { } job) Store(job, turn);
+            return;
         }
+
+        if (RunAdoption.AdoptArray(name, task, Find, turn.Now) is not var (owner, parent)) return;
+
+        var array = Arrays.Include(owner, parent, index, turn);
+        Store(owner, turn);
+        if (RunAdoption.AdoptIndex(name, array, task, agent, turn.Now) is { } run) Arrays.Store(array, run, turn);
     }
 
     /// <summary>Settles the tasks that their agents do not know. A failover meanwhile finds them again by reconciliation.</summary>
@@ -145,12 +199,12 @@ internal sealed class JobBook : IWorkload
         foreach (var (task, (status, since)) in _missing.Where(pair => pair.Value.Since <= facts.AskedAt).ToList())
         {
             var agent = facts.Inspected.FirstOrDefault(view => view.Info.Id == status.SlaveId);
-            if ((agent is not null || turn.Now > since + InspectionTimeout) && _missing.Remove(task) && RunOf(task) is var (job, run))
+            if ((agent is not null || turn.Now > since + InspectionTimeout) && _missing.Remove(task) && FindAttempt(task) is { } attempt)
             {
+                var run = attempt.Run;
                 var isSafe = RunRules.IsMissing(run, status) && agent is not null
                     && RunRules.NeverArrived(run, agent, framework, agentTimeout, since);
-                Apply(job, () => JobRules.WithRun(
-                    job, isSafe ? RunRules.Relaunch(run) : RunRules.Update(job.Definition, run, status, since)), turn);
+                Apply(attempt, () => isSafe ? RunRules.Relaunch(run) : RunRules.Update(attempt.Definition, run, status, since), turn);
             }
         }
     }
@@ -158,78 +212,64 @@ internal sealed class JobBook : IWorkload
     public JobResult Change(JobChange change, Turn turn)
     {
         JobResult result = null!;
-        if (RuleFailure.Catch(() => result = Decide(change, _jobs.GetValueOrDefault(change.Id), turn.Now)) is { } reason)
+        if (RuleFailure.Catch(() => result = Requests.Decide(change, turn)) is { } reason)
         {
             return JobResult.Refused(ServiceRefusal.Invalid, reason);
         }
 
-        if (result.Job is { } job && !ReferenceEquals(job, _jobs.GetValueOrDefault(change.Id)))
-        {
-            Store(job, turn);
-        }
+        if (result.Job is not { } job) return result;
+        if (!ReferenceEquals(job, Find(change.Id))) Store(job, turn);
 
-        return result;
+        return result with { Job = Find(change.Id) is { } stored ? Shown(stored) : job };
     }
 
     public bool Update(TaskStatus status, Turn turn)
     {
-        if (RunOf(status.TaskId.Value) is not var (job, run))
+        var task = status.TaskId.Value;
+        if (FindAttempt(task) is not { } attempt)
         {
             return false;
         }
 
-        if (RunRules.IsMissing(run, status))
+        if (RunRules.IsMissing(attempt.Run, status))
         {
-            _missing.TryAdd(status.TaskId.Value, (status, turn.Now));
+            _missing.TryAdd(task, (status, turn.Now));
             return true;
         }
 
-        var changed = run;
-        if (RuleFailure.Catch(() => changed = RunRules.Update(job.Definition, run, status, turn.Now)) is { } reason)
+        if (_unconfirmed.Remove(task))
         {
-            (job, changed) = (job with { Failure = reason }, RunRules.End(run with { Message = reason }, JobRunState.Failed, turn.Now));
+            if (attempt.Array is { } array) array.SetTimer(attempt.Run.Index!.Value, RunRules.Deadline(attempt.Definition, attempt.Run));
+            else Index(_jobs[attempt.Definition.Id]);
         }
 
+        var changed = Apply(attempt, () => RunRules.Update(attempt.Definition, attempt.Run, status, turn.Now), turn);
         if (changed.State == JobRunState.Stopping && status.State != TaskState.Killing)
         {
             turn.Kills.Add(status.TaskId);
-        }
-
-        if (_unconfirmed.Remove(status.TaskId.Value))
-        {
-            Index(job);
-        }
-
-        if (changed != run)
-        {
-            Store(JobRules.WithRun(job, changed), turn);
+            turn.KillReasons[status.TaskId] = RunRules.KillReasonOf(changed);
         }
 
         return true;
     }
 
-    public void Offer(OfferPool offer, Turn turn)
+    public void Offer(OfferPool offer, Turn turn) => Offer([offer], int.MinValue, turn);
+
+    /// <summary>
+    /// Gives the offers to the jobs above a priority. Among equals, the principals take turns task by task, and the principal and the job
+    /// with the fewest tasks come first, so that a large array does not keep the room that its own indices free.
+    /// </summary>
+    public void Offer(IEnumerable<OfferPool> offers, int abovePriority, Turn turn)
     {
-        FairQueue<string> waiting = new();
-        foreach (var job in _launchable.Select(id => _jobs[id]).OrderBy(job => JobRules.NextToLaunch(job)!.PlannedAt))
-        {
-            waiting.Enqueue(job.Definition.Principal ?? "", job.Definition.Id);
-        }
+        var ids = LaunchableIds().Where(id => _jobs[id].Definition.Priority > abovePriority).ToList();
+        if (ids is [] || _recovery.ExclusiveHold is not null) return;
 
-        while (_recovery.ExclusiveHold is null && waiting.Count > 0)
+        var levels = ids.GroupBy(id => _jobs[id].Definition.Priority).OrderByDescending(level => level.Key).ToList();
+        foreach (var level in levels)
         {
-            var id = waiting.Dequeue();
-            if (!turn.JobLaunches.TryRun(_jobs[id].Definition.Principal, () => TryLaunch(id)))
+            foreach (var offer in offers)
             {
-                turn.Revive = true;
-            }
-        }
-
-        void TryLaunch(string id)
-        {
-            if (RuleFailure.Catch(() => Launch(id, offer, turn)) is { } reason)
-            {
-                Store(_jobs[id] with { Failure = reason }, turn);
+                Fill(offer, level, turn);
             }
         }
     }
@@ -242,129 +282,205 @@ internal sealed class JobBook : IWorkload
         }
 
         _confirmBy ??= turn.Now + ReconcileTimeout;
+        foreach (var array in Arrays.Open.ToList())
+        {
+            Advance(array, turn);
+        }
+
         foreach (var (id, _) in _wakes.Where(wake => wake.Value <= turn.Now).OrderBy(wake => wake.Value).ToList())
         {
-            if (turn.Now < _confirmBy && Launched(_jobs[id]).Any(run => _unconfirmed.Contains(run.TaskId!)))
+            if (Find(id) is not { } job) continue;
+
+            var tasks = Launched(job).Concat(Arrays.Of(id).SelectMany(array => array.Active));
+            if (turn.Now < _confirmBy && tasks.Any(IsUnconfirmed))
             {
                 _wakes[id] = _confirmBy.Value;
             }
             else
             {
-                var job = _jobs[id];
                 turn.JobTimers.TryRun(
-                    job.Definition.Principal, () => Apply(job, () => JobRules.Advance(job with { Failure = null }, turn.Now), turn));
+                    job.Definition.Principal, () => Store(Guarded(job, () => JobRules.Advance(job with { Failure = null }, turn.Now)), turn));
             }
         }
     }
 
     private static IEnumerable<JobRun> Launched(Job? job) => job?.Active.Where(run => run.HasTask) ?? [];
 
+    /// <summary>One bad definition stops only itself (invariant 12).</summary>
+    private static Job Guarded(Job job, Func<Job> rule)
+    {
+        var changed = job;
+        return RuleFailure.Catch(() => changed = rule()) is { } reason ? job with { Failure = reason } : changed;
+    }
+
+    private bool IsUnconfirmed(JobRun run) => run.HasTask && _unconfirmed.Contains(run.TaskId!);
+
     private Job Shown(Job job) => job with
     {
+        Active = Arrays.Of(job.Definition.Id).Any() ? [.. job.Active.Select(run => WithCounts(job, run))] : job.Active,
         HoldReason = _recovery.ExclusiveHold,
-        Home = HomeOf(job),
+        Home = HomeOf(job.Definition),
         Failure = job.Definition.IsRecovered ? RecoveredDefinitions.Advice : job.Failure,
     };
 
-    private VolumeHome? HomeOf(Job job) => Setups?.Volumes.HomeOf(Work.Of(job.Definition));
+    private JobRun WithCounts(Job job, JobRun run) => Arrays.Find(job.Definition.Id, run.Id) is { } array
+        ? run with { Array = array.Counts with { NeedsRoom = array.Launchable > 0 } }
+        : run;
 
-    private (Job Job, JobRun Run)? RunOf(string task) =>
-        _jobOfTask.TryGetValue(task, out var id) ? (_jobs[id], Launched(_jobs[id]).First(run => run.TaskId == task)) : null;
+    private VolumeHome? HomeOf(JobDefinition job) => Setups?.Volumes.HomeOf(Work.Of(job));
 
-    /// <summary>One bad definition stops only itself (invariant 12).</summary>
-    private void Apply(Job job, Func<Job> rule, Turn turn) =>
-        Store(RuleFailure.Catch(() => job = rule()) is { } reason ? job with { Failure = reason } : job, turn);
-
-    private void Launch(string id, OfferPool offer, Turn turn)
+    private JobAttempt? FindAttempt(string task)
     {
-        var end = turn.Bytes + TurnBudget.MaxBytes;
-        while (turn.Bytes < end && _jobs[id] is var job && JobRules.NextToLaunch(job) is { } run
-            && FitRule.CheckHome(HomeOf(job), offer.AgentId) is null
-            && OfferMatcher.Match(WorkNeeds.OfRun(job.Definition, job.Active), offer) is { } placement)
+        if (Arrays.FindTask(task) is var (array, index)) return new(array.Definition, index, array);
+        if (!_jobOfTask.TryGetValue(task, out var id)) return null;
+
+        return new(_jobs[id].Definition, Launched(_jobs[id]).First(run => run.TaskId == task), null);
+    }
+
+    private IEnumerable<string> LaunchableIds() =>
+        _launchable.Union(Arrays.Open.Where(MayLaunch).Select(array => array.Record.JobId));
+
+    private IEnumerable<JobLaunch> Launches() => LaunchableIds().Select(id => NextLaunch(id)!);
+
+    private bool MayLaunch(ArrayRun array) =>
+        array.Launchable > 0 && _jobs[array.Record.JobId] is { Failure: null } job && JobRules.MayLaunch(job, array.Parent);
+
+    private JobLaunch? NextLaunch(string id)
+    {
+        if (Find(id) is not { } job) return null;
+        if (_launchable.Contains(id)) return new(job.Definition, JobRules.NextToLaunch(job)!, job.Active, HomeOf(job.Definition));
+        if (Arrays.Of(id).Where(MayLaunch).MinBy(array => array.Record.RunId) is not { } oldest) return null;
+
+        var index = oldest.Next();
+        var line = Arrays.Lines.Find(id, index.Index!.Value);
+        return new(oldest.Definition, index, oldest.Active, HomeOf(oldest.Definition)) { Array = oldest, Line = line };
+    }
+
+    private QueuedWork QueuedOf(JobLaunch launch, DateTimeOffset now)
+    {
+        var job = _jobs[launch.Definition.Id];
+        return QueuedWork.Of(launch, launch.Array?.Launchable ?? job.Active.Count(run => JobRules.IsLaunchable(job, run)), now);
+    }
+
+    private int CountTasks(string id) => Launched(_jobs[id]).Count() + Arrays.Of(id).Sum(array => array.Counts.Running);
+
+    private void Fill(OfferPool offer, IEnumerable<string> ids, Turn turn)
+    {
+        var launches = ids.Select(NextLaunch).OfType<JobLaunch>().Where(launch => offer.IsFor(launch.Definition.Task)).ToList();
+        var ofPrincipal = launches.DistinctBy(launch => launch.Definition.Principal).Count() > 1 ? CountTasksByPrincipal() : [];
+        var order = launches.OrderBy(launch => ofPrincipal.GetValueOrDefault(launch.Definition.Principal ?? ""))
+            .ThenBy(launch => CountTasks(launch.Definition.Id)).ThenBy(launch => launch.Run.PlannedAt);
+        FairQueue<string> waiting = new();
+        foreach (var job in order.Select(launch => launch.Definition))
         {
-            var launched = RunRules.Launch(job.Definition, run, offer.Offer, turn.Now);
-            EnvironmentVariable[] variables =
-            [
-                new("MESOS_JOB_ID", id), new("MESOS_JOB_RUN_ID", $"{run.Id}"), new("MESOS_JOB_ATTEMPT", $"{launched.Attempts}"),
-                new("MESOS_JOB_PLANNED_AT", $"{run.PlannedAt.UtcDateTime:s}Z"),
-            ];
-            var name = string.Join('.', Enumerable.Reverse(id.Split('/')));
-            var task = TaskBuilder.Build(job.Definition.Task, placement, new(launched.TaskId!), name, _access.DefaultUser, variables);
-            offer.Launch(Setups?.AddTo(task, Work.Of(job.Definition), placement) ?? task);
-            Store(JobRules.WithRun(job, launched), turn);
+            waiting.Enqueue(job.Principal ?? "", job.Id);
+        }
+
+        while (waiting.Count > 0)
+        {
+            var id = waiting.Dequeue();
+            var principal = _jobs[id].Definition.Principal;
+            var hasLaunched = false;
+            turn.Revive |= !turn.JobLaunches.TryRun(principal, () => hasLaunched = TryLaunch(id, offer, turn));
+            if (hasLaunched) waiting.Enqueue(principal ?? "", id);
         }
     }
 
-    private JobResult Decide(JobChange change, Job? job, DateTimeOffset now, bool isBesideServices = false)
+    private Dictionary<string, int> CountTasksByPrincipal()
     {
-        if (job is null && change.Action != JobAction.Put)
-        {
-            return JobResult.Refused(ServiceRefusal.NotFound, $"Job '{change.Id}' does not exist");
-        }
-
-        var launched = change.Action == JobAction.StartRun ? job!.Definition : change.Definition;
-        var launchError = launched is null ? null : _access.LaunchError(launched.Task);
-        var storedDenial = job is null ? null : _access.RefusalForStored(change.Principal, job.Definition.Task, hasVolumes: false);
-        if ((storedDenial ?? Denial(change.Definition) ?? launchError) is { } denial)
-        {
-            return JobResult.Refused(ServiceRefusal.Forbidden, denial);
-        }
-
-        return change.Action switch
-        {
-            _ when change.ExpectedVersion != job?.Definition.Version =>
-                JobResult.Refused(ServiceRefusal.Stale, $"Job '{change.Id}' has just been changed: check it and try again"),
-            JobAction.Delete => new(job!.Deleting ? job : JobRules.Delete(job, now)),
-            _ when job is { Deleting: true } =>
-                JobResult.Refused(ServiceRefusal.Locked, $"Job '{change.Id}' is being removed: wait until its runs have ended"),
-            JobAction.StartRun when job!.Definition.IsRecovered => JobResult.Refused(ServiceRefusal.Locked, RecoveredDefinitions.Advice),
-            JobAction.Put when !isBesideServices && FindUnknown(change, job) is { } unknown =>
-                JobResult.Refused(ServiceRefusal.Invalid, unknown),
-            JobAction.Put => Put(job, change.Definition! with { Principal = change.Principal }, now),
-            JobAction.StartRun => JobRules.BlockingRun(job!) is { } active
-                ? JobResult.Refused(ServiceRefusal.Locked, $"Run {active.Id} of job '{change.Id}' is still active: wait for it or stop it")
-                : new(JobRules.Start(job!, now, manual: true, now)),
-            _ => job!.Active.FirstOrDefault(run => run.Id == change.RunId) is { } found
-                ? new(found.State == JobRunState.Stopping ? job
-                    : JobRules.WithRun(job, RunRules.Stop(found, $"Stopped by {change.Principal ?? "request"}", now)))
-                : JobResult.Refused(ServiceRefusal.NotFound, $"Job '{change.Id}' has no active run {change.RunId}"),
-        };
-
-        string? Denial(JobDefinition? definition) =>
-            definition is null ? null : _access.Refusal(change.Principal, definition.Task, hasVolumes: false);
+        var ofRuns = _jobOfTask.Values.Select(id => (_jobs[id].Definition.Principal, Tasks: 1));
+        var ofArrays = Arrays.Open.Select(array => (array.Definition.Principal, Tasks: array.Counts.Running));
+        return ofRuns.Concat(ofArrays).AggregateBy(one => one.Principal ?? "", 0, (sum, one) => sum + one.Tasks).ToDictionary();
     }
 
-    /// <summary>Says which service or volume the job names in vain.</summary>
-    private string? FindUnknown(JobChange change, Job? job) =>
-        Uses?.Validate(change.Principal, change.Id, change.Definition!.Task, job?.Definition.Task)
-        ?? Setups?.Volumes.Validate(Work.Of(change.Definition!));
-
-    /// <summary>A principal that has used its share can still pause a job.</summary>
-    private JobResult Put(Job? job, JobDefinition next, DateTimeOffset now)
+    private bool TryLaunch(string id, OfferPool offer, Turn turn)
     {
-        var isSame = job is not null && DefinitionComparer.HasSameConfig(job.Definition with { Enabled = next.Enabled }, next);
-        return isSame && job!.Failure is null && job.Definition.Enabled == next.Enabled ? new(job)
-            : !isSame && _capacity.Refusal(next.Principal, [(Holding.KeyOfJob(next.Id), Holding.Of(next))]) is { } full
-                ? JobResult.Refused(ServiceRefusal.Invalid, full)
-                : new(JobRules.Put(job, next, now));
+        if (NextLaunch(id) is not { } launch) return false;
+
+        JobRun? launched = null;
+        if (RuleFailure.Catch(() => launched = JobLauncher.TryLaunch(launch, offer, Setups, _access.DefaultUser, turn.Now)) is { } reason)
+        {
+            Store(_jobs[id] with { Failure = reason }, turn);
+        }
+
+        if (launched is null) return false;
+
+        Store(new JobAttempt(launch.Definition, launch.Run, launch.Array), launched, turn);
+        if (launch.Array is not { } array) return true;
+
+        turn.Bytes += DefinitionSizes.Of(_jobs[id].Definition) + (launch.Line?.Length ?? 0);
+        if (array.Parent.State == JobRunState.Waiting)
+        {
+            Store(JobRules.WithRun(_jobs[id], array.Parent with { State = JobRunState.Running, LaunchedAt = turn.Now }), turn);
+        }
+
+        return true;
+    }
+
+    private void Advance(ArrayRun array, Turn turn)
+    {
+        foreach (var run in array.Due(turn.Now))
+        {
+            if (turn.Now < _confirmBy && IsUnconfirmed(run)) array.SetTimer(run.Index!.Value, _confirmBy);
+            else Apply(new(array.Definition, run, array), () => RunRules.Advance(array.Definition, run, turn.Now), turn);
+        }
+
+        if (array is { IsOver: true, Parent.EndedAt: null })
+        {
+            Store(JobRules.WithRun(_jobs[array.Record.JobId], ArrayViews.Conclude(array, turn.Now)), turn);
+        }
+    }
+
+    /// <summary>Stores and returns what the rule makes of the attempt. A rule that throws fails the attempt and blocks its job.</summary>
+    private JobRun Apply(JobAttempt attempt, Func<JobRun> rule, Turn turn)
+    {
+        var changed = attempt.Run;
+        if (RuleFailure.Catch(() => changed = rule()) is { } reason)
+        {
+            changed = RunRules.End(attempt.Run with { Message = reason }, JobRunState.Failed, turn.Now);
+            Store(_jobs[attempt.Definition.Id] with { Failure = reason }, turn);
+        }
+
+        if (changed != attempt.Run) Store(attempt, changed, turn);
+
+        return changed;
+    }
+
+    private void Store(JobAttempt attempt, JobRun changed, Turn turn)
+    {
+        if (attempt.Array is { } array) Arrays.Store(array, changed, turn);
+        else Store(JobRules.WithRun(_jobs[attempt.Definition.Id], changed), turn);
     }
 
     private void Store(Job job, Turn turn)
     {
+        var (stored, changes) = Write(job, turn);
+        _graph.Propagate(stored, changes, turn);
+    }
+
+    private (Job Job, RunChanges Changes) Write(Job job, Turn turn)
+    {
         var id = job.Definition.Id;
-        turn.Kills.AddRange(Stopping(job).Except(Stopping(_jobs.GetValueOrDefault(id))));
+        var former = Find(id);
+        job = Arrays.Admit(job, turn);
+        var changes = RunChanges.Between(former, job, turn.Now);
+        job = FailureWebhooks.Note(job, changes.Ended);
+        foreach (var run in Launched(former).ExceptBy(Launched(job).Select(run => run.TaskId), run => run.TaskId))
+        {
+            Usage?.AddAttempt(former!.Definition, run, turn);
+        }
+
+        turn.Kills.AddRange(Stopping(job).Except(Stopping(former)));
         foreach (var run in Launched(job).Where(run => run.State == JobRunState.Stopping))
-            turn.KillReasons[new(run.TaskId!)] = $"by the scheduler: {run.Message}";
+            turn.KillReasons[new(run.TaskId!)] = RunRules.KillReasonOf(run);
         Index(job, turn.Now);
         job = _jobs[id];
+        Arrays.Follow(job, turn);
         turn.Revive |= _launchable.Contains(id);
         // After a restore, a removed job stays until its unknown runs have been found.
         if (job is { Deleting: true, Active: [] } && _recovery.ExclusiveHold is null)
         {
-            _jobs.Remove(id);
-            _wakes.Remove(id);
-            _capacity.Set(Holding.KeyOfJob(id), []);
-            turn.Delete(Kind, id);
+            Remove(id, turn);
         }
         else
         {
@@ -372,8 +488,22 @@ internal sealed class JobBook : IWorkload
             turn.Bytes += DefinitionSizes.Of(job.Definition) + ((job.Active.Length + job.History.Length) * DefinitionSizes.PerTask);
         }
 
+        return (job, changes);
+
         static IEnumerable<TaskId> Stopping(Job? job) =>
             Launched(job).Where(run => run.State == JobRunState.Stopping).Select(run => new TaskId(run.TaskId!));
+    }
+
+    private void Remove(string id, Turn turn)
+    {
+        _jobs.Remove(id);
+        _wakes.Remove(id);
+        _preemptible.Remove(id);
+        _graph.Index(id, null);
+        Webhooks.Index(id, null);
+        Arrays.Remove(id, turn);
+        _capacity.Set(Holding.KeyOfJob(id), []);
+        turn.Delete(Kind, id);
     }
 
     private void Index(Job job, DateTimeOffset now = default)
@@ -399,6 +529,11 @@ internal sealed class JobBook : IWorkload
         _jobs[id] = failure == job.Failure ? job : job with { Failure = failure };
         _ = failure is null && JobRules.NextToLaunch(job) is not null ? _launchable.Add(id) : _launchable.Remove(id);
         _ = job.Active.Any(run => run.State == JobRunState.Unreachable) ? _unreachable.Add(id) : _unreachable.Remove(id);
+        _preemptible.Remove(id);
+        if (job is { Definition.IsPreemptible: true, Active: [_, ..] }) _preemptible[id] = job.Definition.Priority;
+
+        _graph.Index(id, job);
+        Webhooks.Index(id, job);
         _wakes.Remove(id);
         if ((failure is null ? wake : now + RuleFailure.RetryPause) is { } at)
         {

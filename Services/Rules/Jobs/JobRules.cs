@@ -16,7 +16,7 @@ internal static class JobRules
         var time = DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds());
         definition = definition with { Version = before is null || before.Version < time ? time : before.Version.AddMilliseconds(1) };
         var keepsSchedule = (before?.Cron, before?.TimeZone, before?.Enabled) == (definition.Cron, definition.TimeZone, definition.Enabled);
-        return (old ?? new Job { Definition = definition }) with
+        var job = (old ?? new Job { Definition = definition }) with
         {
             Definition = definition,
             NextRunAt = keepsSchedule ? old!.NextRunAt
@@ -26,16 +26,20 @@ internal static class JobRules
             History = Trim(old?.History ?? [], definition),
             Failure = null,
         };
+        return DependentRuns.GiveUp(job, parent => !definition.After.Contains(parent), now);
     }
 
     public static Job Delete(Job job, DateTimeOffset now) =>
         WithRuns(job with { Deleting = true, NextRunAt = null }, job.Active.Select(run => RunRules.Stop(run, "The job was removed", now)));
 
     /// <summary>The active run that prevents another, if there is one.</summary>
-    public static JobRun? BlockingRun(Job job) =>
-        job.Definition.Overlap == OverlapPolicy.Forbid || job.Active.Length >= MaxActiveRuns ? job.Active.FirstOrDefault() : null;
+    public static JobRun? BlockingRun(Job job) => job.Active.Length >= MaxActiveRuns ? job.Active[0] : OverlappingRun(job);
 
-    public static Job Start(Job job, DateTimeOffset plannedAt, bool manual, DateTimeOffset now)
+    /// <summary>A run that waits for its parents overlaps with nothing yet.</summary>
+    public static JobRun? OverlappingRun(Job job) =>
+        job.Definition.Overlap == OverlapPolicy.Forbid ? job.Active.FirstOrDefault(run => !run.IsBlocked) : null;
+
+    public static JobRun NewRun(Job job, DateTimeOffset plannedAt)
     {
         // After a restore, only the planned time tells two runs apart.
         while (job.Active.Any(other => other.PlannedAt.ToUnixTimeMilliseconds() == plannedAt.ToUnixTimeMilliseconds()))
@@ -43,16 +47,52 @@ internal static class JobRules
             plannedAt = plannedAt.AddMilliseconds(1);
         }
 
-        var run = new JobRun { Id = job.LastRunId + 1, PlannedAt = plannedAt, Manual = manual };
-        var others = job.Active.Select(
-            other => job.Definition.Overlap == OverlapPolicy.Replace ? RunRules.Stop(other, $"Replaced by run {run.Id}", now) : other);
-        return WithRuns(job with { LastRunId = run.Id }, [.. others, run]);
+        return new() { Id = job.LastRunId + 1, PlannedAt = plannedAt };
     }
 
-    /// <summary>The oldest run that may take an offer. A replacement waits until its predecessor has ended.</summary>
-    public static JobRun? NextToLaunch(Job job) => job.Definition.Overlap == OverlapPolicy.Allow || !job.Active.Any(run => run.HasTask)
-        ? job.Active.FirstOrDefault(run => run is { State: JobRunState.Waiting, RetryAt: null })
-        : null;
+    /// <summary>Adds a run of <see cref="NewRun"/>.</summary>
+    public static Job Start(Job job, JobRun run, DateTimeOffset now) =>
+        Release(job with { LastRunId = run.Id, Active = job.Active.Add(run) }, run, now);
+
+    /// <summary>Lets an active run wait for room.</summary>
+    public static Job Release(Job job, JobRun run, DateTimeOffset now)
+    {
+        run = run with { Array = job.Definition.IsArray ? new() : null };
+        return WithRuns(job, job.Active.Select(other => other.Id == run.Id ? run : Replace(other)));
+
+        JobRun Replace(JobRun other) => job.Definition.Overlap == OverlapPolicy.Replace && !other.IsBlocked
+            ? RunRules.Stop(other, $"Replaced by run {run.Id}", now)
+            : other;
+    }
+
+    /// <summary>Makes an ended run active again, with all its retries. Its launches go on counting, so no task ID comes twice.</summary>
+    public static Job Reopen(Job job, JobRun run)
+    {
+        var reopened = new JobRun
+        {
+            Id = run.Id,
+            PlannedAt = run.PlannedAt,
+            Manual = run.Manual,
+            Launches = run.Launches,
+            Array = run.Array is null ? null : new(),
+            Variables = run.Variables,
+            Parents = run.Parents,
+            AwaitsParents = run.AwaitsParents,
+            Origin = run.Origin,
+            Round = run.Round + 1,
+        };
+        return job with { Active = [.. job.Active.Append(reopened).OrderBy(one => one.Id)], History = job.History.Remove(run) };
+    }
+
+    /// <summary>The oldest run that may take an offer. The indices of an array are not launched through this.</summary>
+    public static JobRun? NextToLaunch(Job job) => job.Active.FirstOrDefault(run => IsLaunchable(job, run));
+
+    public static bool IsLaunchable(Job job, JobRun run) =>
+        run is { State: JobRunState.Waiting, RetryAt: null, AwaitsParents: false, Array: null } && MayLaunch(job, run);
+
+    /// <summary>A replacement waits until its predecessor has ended.</summary>
+    public static bool MayLaunch(Job job, JobRun run) =>
+        job.Definition.Overlap == OverlapPolicy.Allow || run.IsUnderWay || !job.Active.Any(other => other.IsUnderWay);
 
     public static DateTimeOffset? NextWake(Job job) =>
         job.Active.Select(run => RunRules.Deadline(job.Definition, run)).Append(job.NextRunAt).Min();
@@ -77,7 +117,7 @@ internal static class JobRules
 
     /// <summary>A wrong clock can bring a planned time a second time.</summary>
     public static bool HasRun(Job job, DateTimeOffset plannedAt) =>
-        job.History.Concat(job.Active).Any(run => run is { Manual: false, Launches: > 0 } && run.PlannedAt == plannedAt);
+        job.History.Concat(job.Active).Any(run => run is { Manual: false, LaunchedAt: not null } && run.PlannedAt == plannedAt);
 
     public static Job WithRun(Job job, JobRun changed) => WithRuns(job, job.Active.Select(run => run.Id == changed.Id ? changed : run));
 
@@ -112,7 +152,7 @@ internal static class JobRules
         return definition.Missed == MissedRunPolicy.Skip && (now - latest).TotalSeconds > definition.StartingDeadlineSeconds
             ? Omit(latest, JobRunState.Missed, "The scheduler was down or recovering until after the starting deadline")
             : BlockingRun(job) is { } active ? Skip(latest, active)
-            : Start(job, latest, manual: false, now);
+            : Start(job, NewRun(job, latest), now);
 
         // The oldest active run blocks, so a skip that is newer than that run and the last end was caused by it too.
         Job Skip(DateTimeOffset plannedAt, JobRun active)

@@ -2,6 +2,7 @@ using MesosOrleans.Flags;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
 using MesosOrleans.Tasks;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.Services.Jobs;
 
@@ -15,8 +16,18 @@ internal static class RunRules
     private const int MaxMessageLength = 400;
 
     /// <summary>The planned time keeps the ID apart from those of a deleted job with the same name.</summary>
-    public static TaskId NextTaskId(JobDefinition job, JobRun run) =>
-        new($"{job.Id.Replace('/', '_')}.run-{run.Id}-{run.PlannedAt.ToUnixTimeMilliseconds()}._job.{run.Launches + 1}");
+    public static TaskId TaskIdOf(string jobId, JobRun run, int launch)
+    {
+        var index = run.Index is null ? "" : $"-{run.Index}";
+        return new($"{jobId.Replace('/', '_')}.run-{run.Id}-{run.PlannedAt.ToUnixTimeMilliseconds()}{index}._job.{launch}");
+    }
+
+    public static TaskId NextTaskId(JobDefinition job, JobRun run) => TaskIdOf(job.Id, run, run.Launches + 1);
+
+    public static string KillReasonOf(JobRun run) => $"by the scheduler: {run.Message}";
+
+    public static Resources ResourcesOf(JobDefinition job, JobRun run) =>
+        run.Resources.IsEmpty ? TaskAmounts.Of(job.Task, []) : run.Resources;
 
     public static JobRun Launch(JobDefinition job, JobRun run, Offer offer, DateTimeOffset now) => run with
     {
@@ -32,6 +43,8 @@ internal static class RunRules
         TimedOut = false,
         Interrupted = false,
         IsEvicted = false,
+        IsPreempted = false,
+        Role = offer.Role,
         OutcomeUnknown = false,
         AgentSession = offer.SlaveEpoch.Number,
         FrameworkId = offer.FrameworkId.Value,
@@ -55,6 +68,8 @@ internal static class RunRules
         (_, TaskState.Killing) => run with { State = JobRunState.Running, Interrupted = true },
         (JobRunState.Stopping, TaskState.Unreachable) => Abandon(run, now),
         (JobRunState.Stopping, var state) when !state.IsTerminal() => run,
+        (JobRunState.Stopping, _) when run is { IsPreempted: true, IsRestored: false } =>
+            run with { State = JobRunState.Waiting, IsPreempted = false, Preemptions = run.Preemptions + 1 },
         (JobRunState.Stopping, _) => run.TimedOut ? Fail(job, run, now) : End(run, JobRunState.Stopped, now),
         (JobRunState.Starting, TaskState.Lost) when status.Reason == TaskStatusReason.InvalidOffers => Relaunch(run),
         (_, TaskState.Lost) when status.Reason is not (TaskStatusReason.TaskInvalid or TaskStatusReason.TaskUnauthorized) =>
@@ -82,7 +97,7 @@ internal static class RunRules
 
     public static JobRun Stop(JobRun run, string reason, DateTimeOffset now, bool timedOut = false)
     {
-        run = run with { Message = reason, TimedOut = timedOut };
+        run = run with { Message = reason, TimedOut = timedOut, IsPreempted = false };
         return run.State switch
         {
             JobRunState.Waiting => End(run, JobRunState.Stopped, now),
@@ -90,6 +105,8 @@ internal static class RunRules
             _ => run with { State = JobRunState.Stopping },
         };
     }
+
+    public static JobRun Preempt(JobRun run, string reason) => run with { State = JobRunState.Stopping, IsPreempted = true, Message = reason };
 
     /// <summary>Takes back an attempt that is known not to have started.</summary>
     public static JobRun Relaunch(JobRun run) => run with { State = JobRunState.Waiting, Attempts = run.Attempts - 1 };
@@ -119,12 +136,12 @@ internal static class RunRules
         && now - run.LaunchedAt < agentTimeout && agent.Tasks.All(task => task.TaskId.Value != run.TaskId);
 
     public static JobRun End(JobRun run, JobRunState state, DateTimeOffset now) =>
-        run with { State = state, EndedAt = now, RetryAt = null, Attributes = Values.Attributes.Empty };
+        run with { State = state, EndedAt = now, RetryAt = null, Attributes = Attributes.Empty, Resources = default, Role = null };
 
     // The task may still run, so there is no retry. The scheduler kills it as an unknown task if its agent returns.
     private static JobRun Abandon(JobRun run, DateTimeOffset now) => End(
         run with { Message = $"{run.Message}; its agent is unreachable", OutcomeUnknown = true },
-        run.TimedOut ? JobRunState.Failed : JobRunState.Stopped, now);
+        run.TimedOut || run.IsPreempted ? JobRunState.Failed : JobRunState.Stopped, now);
 
     /// <summary>Only retries say that the command may run twice.</summary>
     public static bool RestartsAfterDrain(JobDefinition job, JobRun run) =>
@@ -139,9 +156,10 @@ internal static class RunRules
             return run with { State = JobRunState.Waiting, Evictions = run.Evictions + 1 };
         }
 
-        var failures = run.Attempts - run.Evictions;
+        var failures = run.Attempts - run.Evictions - run.Preemptions;
+        var isFinal = run.IsRestored || (job.RetriesOnlyLost && !run.OutcomeUnknown);
         var delay = Math.Min(job.RetryDelaySeconds * Math.Pow(2, failures - 1), MaxRetryDelay(job).TotalSeconds);
-        return failures > job.Retries || run.IsRestored ? End(run, JobRunState.Failed, now)
+        return failures > job.Retries || isFinal ? End(run, JobRunState.Failed, now)
             : run with { State = JobRunState.Waiting, RetryAt = now.AddSeconds(delay) };
     }
 

@@ -57,6 +57,9 @@ internal sealed class AgentDirectory
     public bool IsLeaving(string agent, string host, ServiceDefinition service) =>
         IsDrained(agent, host) || (service is { EveryAgent: false, Volumes.IsEmpty: true } && _scheduled.ContainsKey(agent));
 
+    /// <summary>The agent's maintenance is near or under way.</summary>
+    public bool IsScheduled(string agent) => _scheduled.ContainsKey(agent);
+
     public bool HasDrains => !_facts.Draining.IsEmpty;
 
     public bool IsDrained(string agent, string host) =>

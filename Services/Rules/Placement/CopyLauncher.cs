@@ -29,6 +29,7 @@ internal sealed class CopyLauncher(ServiceTable table, string defaultUser)
         task = task with { Containers = PodTaskBuilder.ContainersOf(service.Task.Pod, task.Id) };
         var built = ServiceTaskBuilder.Build(service, task, placement, defaultUser);
         built.ConvertAll(one => Setups.AddTo(one, Work.Of(service), placement)).ForEach(pool.Launch);
+        pool.CountLaunchOf(service.Id);
         demand.Count--;
         demand.Numbers.Remove(number);
         demand.Peers.Add(pool.Place);

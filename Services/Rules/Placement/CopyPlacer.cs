@@ -39,7 +39,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
 
     /// <summary>The directory has already applied the constraints of a service that runs on every agent.</summary>
     private static WorkNeeds NeedsOfNewCopy(LaunchDemand demand, Peers peers) =>
-        WorkNeeds.OfNewCopy(demand.Definition, peers) with { IsAgentChosen = demand.Agents is not null };
+        WorkNeeds.OfNewCopy(demand.Definition, peers) with { IsAgentChosen = demand.Agents is not null, Rank = QueueRank.Of(demand.Service) };
 
     private static List<int> FindVacantNumbers(LaunchDemand demand, string agentId, List<CopyState> owners)
     {
@@ -78,7 +78,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
         }
 
         var freed = predecessor?.FreedFor(task) ?? Resources.Empty;
-        var room = new Room(freed, pool.UsableBy(task));
+        var room = new Room(freed, pool.LeftFor(QueueRank.Of(demand.Service)).Where(entry => WorkNeeds.MayUse(task, entry)));
         return !FitRule.CheckRoom(task, room).Any();
     }
 
@@ -108,7 +108,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
             return new LaunchAttempt.Refused(objection.Mismatch);
         }
 
-        var room = Room.In(pool.Left, needs);
+        var room = pool.RoomFor(needs);
         if (FitRule.CheckRoom(needs.Task, room).FirstOrDefault() is { } shortage)
         {
             return new LaunchAttempt.Refused(shortage.Mismatch);
@@ -173,7 +173,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
             return new LaunchAttempt.Deferred();
         }
 
-        var room = Room.In(pool.Left, needs);
+        var room = pool.RoomFor(needs);
         if (FitRule.CheckRoom(needs.Task, room).FirstOrDefault() is { } shortage)
         {
             return new LaunchAttempt.Refused(shortage.Mismatch);
@@ -195,7 +195,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
         }
 
         pool.Release(instance);
-        var room = Room.In(pool.Left, needs);
+        var room = pool.RoomFor(needs);
         if (FitRule.CheckRoom(needs.Task, room).FirstOrDefault() is { } shortage)
         {
             VolumeMatcher.WithholdRoom(former, pool);

@@ -15,8 +15,13 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         table.Turn.Revive |= table.Deferred.Overlaps(table.Waiting);
 
         var shapes = GroupDemands();
+        var forJobs = pools.Where(pool => !agents.IsDrained(pool.AgentId, pool.Offer.Hostname));
+        int? priority = null;
         foreach (var shape in shapes)
         {
+            if (priority != shape.Key.Priority) table.Jobs?.Offer(forJobs, abovePriority: shape.Key.Priority, table.Turn);
+
+            priority = shape.Key.Priority;
             var shortlist = new OfferShortlist(pools);
             foreach (var demand in shape.Where(demand => demand.Count > 0))
             {
@@ -38,17 +43,18 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
     private static Shape ShapeOf(LaunchDemand demand)
     {
         var task = demand.Definition.Task;
-        return new(task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus);
+        return new(demand.Service.Definition.Priority, task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus);
     }
 
-    /// <summary>The team with the fewest copies comes first, and within a team the service that has waited longest.</summary>
+    /// <summary>Among equal priorities, the team with the fewest copies comes first, and then its service that has waited longest.</summary>
     private List<IGrouping<Shape, LaunchDemand>> GroupDemands()
     {
         var waiting = table.Waiting.Except(table.Deferred);
         var oldestFirst = waiting.OrderBy(service => (service.SkippedSince ?? table.Now, service.Queue?.Since ?? table.Now));
         var teams = oldestFirst.GroupBy(service => service.Principal);
         var smallestFirst = teams.OrderBy(team => team.Sum(service => service.Copies.Count));
-        return [.. smallestFirst.SelectMany(team => team.SelectMany(service => service.Demands).GroupBy(ShapeOf))];
+        var shapes = smallestFirst.SelectMany(team => team.SelectMany(service => service.Demands).GroupBy(ShapeOf));
+        return [.. shapes.OrderByDescending(shape => shape.Key.Priority)];
     }
 
     private void Place(LaunchDemand demand, OfferShortlist shortlist)
@@ -91,5 +97,5 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
     }
 
     /// <summary>One comparison rules an offer out for all demands with the same role and amounts.</summary>
-    private readonly record struct Shape(string Role, double Cpus, double Mem, double Disk, double Gpus);
+    private readonly record struct Shape(int Priority, string Role, double Cpus, double Mem, double Disk, double Gpus);
 }

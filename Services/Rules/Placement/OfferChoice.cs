@@ -33,14 +33,16 @@ internal sealed class OfferChoice
             _hasChanged = false;
         }
 
-        return _open.MinBy(pool =>
-            GpuPacking.RankOf(_demand.Definition.Task, pool.Left, pool.IsKeptWhole, Spread.RankOf(pool.Offer.SlaveId.Value, pool.Place)));
+        // Tasks may have been killed for this room.
+        return _open.Find(pool => pool.Hold?.Work == _demand.Service.Id && !pool.Served.ContainsKey(_demand.Service.Id))
+            ?? _open.MinBy(pool =>
+                GpuPacking.RankOf(_demand.Definition.Task, pool.Left, pool.IsKeptWhole, Spread.RankOf(pool.AgentId, pool.Place)));
     }
 
     /// <summary>Call this before a copy takes a new place.</summary>
     public bool Defers(OfferPool pool)
     {
-        if (_wait is null
+        if (_wait is null || pool.Hold?.Work == _demand.Service.Id
             || (_wait.Expected is not null && !Spares(pool)
                 && Spread.IsWithinShare(pool.Offer.SlaveId.Value, pool.Place, _demand.Count, out _ahead)))
         {

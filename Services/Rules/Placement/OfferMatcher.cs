@@ -18,7 +18,7 @@ internal static class OfferMatcher
             return null;
         }
 
-        var room = Room.In(pool.Left, needs);
+        var room = pool.RoomFor(needs);
         if (FitRule.CheckRoom(needs.Task, room).Any())
         {
             return null;

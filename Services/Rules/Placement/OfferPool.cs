@@ -1,3 +1,4 @@
+using MesosOrleans.Allocation;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -44,6 +45,19 @@ internal sealed class OfferPool(Offer offer, Random random)
 
     /// <summary>By instance ID: the part of the role's own reservation that is kept for a copy whose volume is in this offer.</summary>
     public Dictionary<string, Resources> Withheld { get; } = [];
+
+    /// <summary>The room that the queue keeps on this agent.</summary>
+    public AgentHold? Hold { get; set; }
+
+    /// <summary>By the key of a service or job: how many copies or runs it has launched.</summary>
+    public Dictionary<string, int> Served { get; } = [];
+
+    public void CountLaunchOf(string work) => Served[work] = Served.GetValueOrDefault(work) + 1;
+
+    /// <summary>What is left, without the room that is held for other work.</summary>
+    public Resources LeftFor(QueueRank? rank) => Hold is null || rank is null ? Left : rank.Beside(Hold, Left);
+
+    public Room RoomFor(WorkNeeds needs) => Room.In(LeftFor(needs.Rank), needs);
 
     public bool IsFor(TaskTemplate task) => offer.Role == task.Role;
 

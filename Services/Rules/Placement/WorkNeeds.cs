@@ -23,6 +23,9 @@ internal sealed record WorkNeeds(TaskTemplate Task, Peers Peers)
     /// <summary>The constraints were applied when the agent was chosen, and are not applied again.</summary>
     public bool IsAgentChosen { get; init; }
 
+    /// <summary>Null for a task that no hold keeps out.</summary>
+    public QueueRank? Rank { get; init; }
+
     public bool CreatesVolumes => Instance is null && !Volumes.IsEmpty;
 
     public static WorkNeeds OfRun(JobDefinition job, IEnumerable<JobRun> active)

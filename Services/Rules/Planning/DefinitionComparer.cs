@@ -12,7 +12,7 @@ internal static class DefinitionComparer
     /// <summary>Compares the fields whose change replaces no copy.</summary>
     public static bool HasSameScale(ServiceDefinition left, ServiceDefinition right) =>
         (left.Instances, left.Verbatim, left.MovesOnDrain) == (right.Instances, right.Verbatim, right.MovesOnDrain)
-        && AreEqual(left.Backup, right.Backup);
+        && (left.Priority, left.IsPreemptible) == (right.Priority, right.IsPreemptible) && AreEqual(left.Backup, right.Backup);
 
     /// <summary>A definition that was rebuilt from an agent knows only where its volumes are mounted.</summary>
     public static bool HasSameVolumes(ServiceDefinition left, ServiceDefinition right) => left.IsRecovered || right.IsRecovered
@@ -21,6 +21,10 @@ internal static class DefinitionComparer
 
     public static bool HasSameConfig(Jobs.JobDefinition left, Jobs.JobDefinition right) =>
         AreEqual(left, right with { Version = left.Version, Principal = left.Principal });
+
+    /// <summary>A new priority is no reason for a deployment to run the job.</summary>
+    public static bool HasSameWork(Jobs.JobDefinition left, Jobs.JobDefinition right) =>
+        HasSameConfig(left, right with { Priority = left.Priority, IsPreemptible = left.IsPreemptible });
 
     private static ServiceDefinition Config(ServiceDefinition service) => service with
     {
@@ -33,6 +37,8 @@ internal static class DefinitionComparer
         Verbatim = null,
         Backup = null,
         MovesOnDrain = false,
+        Priority = 0,
+        IsPreemptible = false,
         Version = default,
         ConfigVersion = default,
         LastScalingAt = default,

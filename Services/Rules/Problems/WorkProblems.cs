@@ -165,8 +165,8 @@ internal sealed class WorkProblems(ProblemFacts facts)
     private Problem? Of(Job job)
     {
         var name = job.Definition.Id;
-        var waiting =
-            job.Active.FirstOrDefault(run => run.State == JobRunState.Waiting && facts.Now - (run.RetryAt ?? run.PlannedAt) > JobWait);
+        var waiting = job.Active.FirstOrDefault(
+            run => run is { State: JobRunState.Waiting, IsBlocked: false } && facts.Now - (run.RetryAt ?? run.PlannedAt) > JobWait);
         var last = job.History.Where(run => run.State is JobRunState.Succeeded or JobRunState.Failed).MaxBy(run => run.EndedAt);
         var suspended = job.Definition.Task.Uses.FirstOrDefault(facts.Suspended.Contains);
         var advice = suspended is null
@@ -180,6 +180,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
                 $"run {hung.Id} has not ended since {hung.LaunchedAt:u}; end it with 'mesos job stop {name} --run={hung.Id}'", hung)
             : last?.State == JobRunState.Failed
                 ? Make($"run {last.Id} of job {name} has failed", (last.Message ?? "its task has failed") + advice, last)
+            : job.WebhookProblem is { } webhook ? Make($"the webhook of job {name} fails", webhook)
             : MissedRun(job);
 
         Problem Make(string summary, string cause, JobRun? run = null) => new(

@@ -11,7 +11,12 @@ internal sealed record Holding(string? Principal, SharedPool Pool, long Amount, 
     /// <summary>A longer role is from an earlier release, and must not use up the pool.</summary>
     private const int MaxCountedRole = 255;
 
-    public static string KeyOfJob(string id) => "job " + id;
+    private const string JobPrefix = "job ";
+
+    public static string KeyOfJob(string id) => JobPrefix + id;
+
+    /// <summary>The ID in a key of <see cref="KeyOfJob"/>, or null for another key.</summary>
+    public static string? JobOfKey(string key) => key.StartsWith(JobPrefix, StringComparison.Ordinal) ? key[JobPrefix.Length..] : null;
 
     public static string KeyOfGroup(string id) => "group " + id;
 

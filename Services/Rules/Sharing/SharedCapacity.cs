@@ -12,12 +12,14 @@ internal sealed record SharedPool(string Name, long Capacity, string Unit)
     /// <summary>A restore rewrites all jobs in one entry of the log.</summary>
     public static readonly SharedPool JobBytes = new("job_bytes", 24 << 20, "bytes of jobs");
 
+    public static readonly SharedPool ArrayBytes = new("array_bytes", 256 << 20, "bytes of arrays' outcomes and batches' lines");
+
     public static readonly SharedPool Ports = new("ports", ChangePlan.LastPort - ChangePlan.FirstPort + 1, "service ports");
 
     /// <summary>The masters refuse a framework with more than 64 KiB of text.</summary>
     public static readonly SharedPool Roles = new("role_bytes", 48 << 10, "bytes of role names");
 
-    public static ImmutableArray<SharedPool> All { get; } = [Definitions, ServiceBytes, JobBytes, Ports, Roles];
+    public static ImmutableArray<SharedPool> All { get; } = [Definitions, ServiceBytes, JobBytes, ArrayBytes, Ports, Roles];
 }
 
 /// <summary>

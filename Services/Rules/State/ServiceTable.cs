@@ -15,6 +15,7 @@ internal sealed class ServiceTable
     public ServiceTable(IStoredRecords stored, Turn turn)
     {
         Turn = turn;
+        Usage = new(stored);
         var versions = _versions.Load(stored, turn);
         foreach (var (id, record) in stored.All(ServiceRecords.Service))
         {
@@ -22,6 +23,7 @@ internal sealed class ServiceTable
             Ids.Add(id);
             if (versions[id].Any(IsRouted)) Routed.Add(Services[id]);
             if (HasVolumePolicy(Services[id].Definition)) WithVolumePolicy.Add(Services[id]);
+            if (Services[id].Definition.IsPreemptible) Preemptible.Add(Services[id]);
             CountPorts(Services[id].Definition, 1);
             Capacity.Set(id, Holding.Of(versions[id]));
         }
@@ -73,6 +75,11 @@ internal sealed class ServiceTable
 
     /// <summary>The services that have, or have just had, backups or <c>moveOnDrain</c>.</summary>
     public HashSet<ServiceState> WithVolumePolicy { get; } = [];
+
+    /// <summary>The services whose newest version is preemptible.</summary>
+    public HashSet<ServiceState> Preemptible { get; } = [];
+
+    public UsageLedger Usage { get; }
 
     /// <summary>Why a copy must not start, by its service and number.</summary>
     public Dictionary<(string Service, int Number), string> Pauses { get; } = [];
@@ -174,6 +181,7 @@ internal sealed class ServiceTable
         Ids.Add(version.Id);
         if (IsRouted(version)) Routed.Add(service);
         if (HasVolumePolicy(version)) WithVolumePolicy.Add(service);
+        _ = version.IsPreemptible ? Preemptible.Add(service) : Preemptible.Remove(service);
         Capacity.Set(version.Id, Holding.Of(service.Versions));
         Turn.Bytes += DefinitionSizes.Of(version);
         CountPorts(version, 1);
@@ -196,6 +204,7 @@ internal sealed class ServiceTable
         Ids.Remove(service.Id);
         Routed.Remove(service);
         WithVolumePolicy.Remove(service);
+        Preemptible.Remove(service);
         Capacity.Set(service.Id, []);
         Unplanned.Remove(service);
         Waiting.Remove(service);

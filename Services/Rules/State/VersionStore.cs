@@ -58,6 +58,8 @@ internal sealed class VersionStore
                 {
                     Backup = old.Backup,
                     MovesOnDrain = old.MovesOnDrain,
+                    Priority = old.Priority,
+                    IsPreemptible = old.IsPreemptible,
                 };
                 turn.Delete(ServiceRecords.Version, key);
                 turn.Put(ServiceRecords.Scale, key, scaled);
@@ -85,5 +87,7 @@ internal sealed class VersionStore
         Verbatim = scaled.Verbatim,
         Backup = scaled.Backup,
         MovesOnDrain = scaled.MovesOnDrain,
+        Priority = scaled.Priority,
+        IsPreemptible = scaled.IsPreemptible,
     };
 }

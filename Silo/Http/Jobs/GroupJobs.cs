@@ -56,7 +56,10 @@ internal sealed class GroupJobs
     /// <param name="awaited">The IDs that any service, job or group depends on.</param>
     public ServiceChange AddTo(ServiceChange change, IReadOnlySet<string> awaited)
     {
-        var jobs = Definitions.Where(job => job.RunsOnChange || !job.Task.Mounts.IsEmpty || awaited.Contains(ServiceIds.Root + job.Id));
+        // Jobs that come after each other are checked together, so that their order in the file does not matter.
+        var parents = Definitions.SelectMany(job => job.After).ToHashSet();
+        var jobs = Definitions.Where(job => job.RunsOnChange || !job.Task.Mounts.IsEmpty || awaited.Contains(ServiceIds.Root + job.Id)
+            || job.NeedsQueue || parents.Contains(job.Id));
         change = change with { Jobs = [.. jobs.Select(ChangeOf)] };
         _inChange = [.. change.Jobs.Select(job => job.Id)];
         return change;

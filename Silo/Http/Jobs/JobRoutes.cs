@@ -4,6 +4,7 @@ using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Services.Marathon;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Http.Marathon;
 using MesosOrleans.Silo.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
@@ -19,7 +20,8 @@ internal sealed class JobRoutes(MarathonRequest request)
 
     public async Task<IResult> Answer()
     {
-        request.RefuseUnreadParameters();
+        if (request is not { Method: "GET", Parts: [.., "runs", _, "indices"] }) request.RefuseUnreadParameters();
+
         var name = request.Parts.TakeWhile((part, index) => index == 0 || !JobJson.IsRoute(part)).ToArray();
         string[] parts = name is [] ? [] : [string.Join('/', name), .. request.Parts[name.Length..]];
         return (request.Method, parts) switch
@@ -48,32 +50,74 @@ internal sealed class JobRoutes(MarathonRequest request)
             case ("DELETE", []):
                 return Json(JobJson.Write(await Change(job, new(JobAction.Delete, id))));
             case ("POST", ["pause" or "resume"]):
-                var switched = job.Definition.Cron is null ? throw new MarathonException(409, $"Job '{id}' has no schedule to {parts[0]}")
+                var switched = job.Definition is { Cron: null, After: [] }
+                    ? throw new MarathonException(409, $"Job '{id}' has no schedule to {parts[0]}")
                     : job.Definition with { Enabled = parts[0] == "resume" };
                 return Json(JobJson.Write(await Change(job, new(JobAction.Put, id) { Definition = switched })));
             case ("GET", ["runs"]):
-                return Json(new RunList([.. Runs(job).Select(run => JobJson.Write(job, run))]));
+                return Json(new RunList([.. Runs(job).Select(run => RunJson.Write(job, run))]));
             case ("POST", ["runs"]):
-                await RefuseArguments();
-                job = await Change(job, new(JobAction.StartRun, id));
-                return Json(JobJson.Write(job, job.Active[^1]), StatusCodes.Status201Created);
+                job = await Change(job, await ReadStart(id));
+                return Json(RunJson.Write(job, FindRun(job, $"{job.LastRunId}")), StatusCodes.Status201Created);
+            case ("POST", ["runs", "lines"]):
+                QueueRoutes.DemandSupport(request);
+                await Change(job, RunJson.ReadLines(await request.Body(), id));
+                return Results.NoContent();
+            case ("GET", ["runs", var run, "indices"]):
+                return Json(RunJson.Write(await ReadIndices(job, FindRun(job, run))));
+            case ("POST", ["runs", var run, "retry"]):
+                QueueRoutes.DemandSupport(request);
+                job = await Change(job, new(JobAction.RetryRun, id) { RunId = FindRun(job, run).Id });
+                return Json(RunJson.Write(job, FindRun(job, run)));
             case ("GET", ["runs", var run]):
-                return Json(JobJson.Write(job, FindRun(job, run)));
+                return Json(RunJson.Write(job, FindRun(job, run)));
             case ("DELETE", ["runs", var run]):
                 job = await Change(job, new(JobAction.StopRun, id) { RunId = FindRun(job, run).Id });
-                return Json(JobJson.Write(job, FindRun(job, run)));
+                return Json(RunJson.Write(job, FindRun(job, run)));
             default:
                 throw request.NoRoute();
         }
     }
 
-    private async Task RefuseArguments()
+    private async Task<JobChange> ReadStart(string id)
     {
-        using var body = new StreamReader(request.Http.Request.Body);
-        if ((await body.ReadToEndAsync(request.Http.RequestAborted)).Trim() is not ("" or "{}"))
-        {
-            throw new MarathonException(400, "A run takes no arguments: send an empty body, or change the job");
-        }
+        var body = await request.Http.ReadBytes();
+        var change = RunJson.ReadStart(body.AsSpan().Trim(" \t\r\n"u8).IsEmpty ? null : Parse(body), id);
+        if (change is not { Variables: [], After: [] }) QueueRoutes.DemandSupport(request);
+
+        return change;
+    }
+
+    private async Task<IndexPage> ReadIndices(Job job, JobRun run)
+    {
+        var id = job.Definition.Id;
+        var limit = ReadNumber("limit", 1, ArrayViews.MaxPageSize) ?? ArrayViews.MaxPageSize;
+        var query = new IndexQuery(id, run.Id, ReadNumber("from", 0, IndexSet.MaxIndex) ?? 0, limit, ReadState());
+        request.RefuseUnreadParameters();
+        if (run.Array is null) throw new MarathonException(404, $"Run {run.Id} of job '{id}' has no indices");
+
+        var page = await new SchedulerClient(request).Ask(_ => request.Service<IGrainFactory>().Queue().ReadIndices(query));
+        return page ?? throw new MarathonException(
+            404, $"The indices of run {run.Id} of job '{id}' are not kept: only its last {ArrayBook.EndedRunsKept} arrays have them");
+    }
+
+    private int? ReadNumber(string name, int min, int max)
+    {
+        if (request.Value(name) is not { } text) return null;
+
+        return int.TryParse(text, out var number) && number >= min && number <= max
+            ? number
+            : throw new ApiException(400, $"The parameter '{name}' is '{text}': expected a number from {min} to {max}");
+    }
+
+    private JobRunState? ReadState()
+    {
+        if (request.Value("state") is not { } text) return null;
+
+        var states = Enum.GetValues<JobRunState>().ToDictionary(state => Lower(state));
+        return states.TryGetValue(text, out var found)
+            ? found
+            : throw new ApiException(400, $"The parameter 'state' is '{text}': expected one of {string.Join(", ", states.Keys)}");
     }
 
     /// <summary>Returns the definition to store, and the job that it replaces. It may use the services of the change beside it.</summary>
@@ -85,6 +129,7 @@ internal sealed class JobRoutes(MarathonRequest request)
         await request.Service<PatternTrial>().Run([(id, task)]);
         await Routes.RouteChecks.Validate(request, id, task, []);
         if (definition.RunsOnChange || !definition.Dependencies.IsEmpty) Routes.RouteChecks.DemandSetups(request, id);
+        if (definition.NeedsQueue) QueueRoutes.DemandSupport(request);
         var old = (await Read(id)).FirstOrDefault();
         if ((Denial(old?.Definition.Task ?? task) ?? Denial(task)) is { } denial) throw new MarathonException(403, denial);
 

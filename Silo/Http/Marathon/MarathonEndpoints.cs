@@ -12,7 +12,8 @@ internal static class MarathonEndpoints
 {
     public static IServiceCollection AddServiceAccess(this IServiceCollection services) =>
         services.AddSingleton<ServiceAccess>().AddSingleton<IServiceAccess>(provider => provider.GetRequiredService<ServiceAccess>())
-            .AddSingleton<ChangeThrottle>().AddSingleton<PatternTrial>().AddSingleton<SubmissionGate>();
+            .AddSingleton<ChangeThrottle>().AddSingleton<PatternTrial>().AddSingleton<SubmissionGate>()
+            .AddSingleton<Waiting.QueueReader>();
 
     public static void MapMarathon(this WebApplication app)
     {
@@ -34,6 +35,14 @@ internal static class MarathonEndpoints
         app.MapWork(
             "jobs", "Scheduled jobs: GET, POST and PUT; below /ID also DELETE, /pause, /resume and /runs.",
             request => new Jobs.JobRoutes(request).Answer());
+        app.MapWork("waiting", "The services and jobs that wait, in order, and why.", request => new Jobs.QueueRoutes(request).Waiting());
+        app.MapWork(
+            "usage", "The CPU, memory and GPU hours of each role, service and job, from since=DAY on.",
+            request => new Jobs.QueueRoutes(request).Usage());
+        app.MapV2(
+            "queue-grants", ResourceRights.OwnWork with { ForOperators = new("/v2/queue-grants", "change a role's queue grant") },
+            "The priorities and webhooks that roles may use: GET, PUT, and DELETE of /ROLE.",
+            request => new Jobs.QueueRoutes(request).Grants());
         app.MapWork(
             "volume-operations",
             "Exports, imports, backups, restores and moves: GET, POST of /SERVICE/NUMBER/KIND, and GET and DELETE of /ID.",

@@ -153,6 +153,7 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
             if (app is { IsPod: false } && app.HealthChecks.Any(check => check.Exec is not null))
                 Routes.RouteChecks.DemandSetups(request, app.Id);
             await request.Service<Security.SecretUse>().Validate(request.Principal, app.Id, app.Task, launches: app.Instances != 0);
+            if (app.Priority != 0 || app.IsPreemptible) Jobs.QueueRoutes.DemandSupport(request);
             await Volumes.VolumeRoutes.Validate(request, app);
             await Routes.RouteChecks.Validate(request, app.Id, app.Task, app.Instances == 0 ? [] : app.Publish);
         }

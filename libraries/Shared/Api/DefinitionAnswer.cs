@@ -8,7 +8,12 @@ namespace MesosOrleans.Api;
 /// </summary>
 internal abstract record TemplateAnswer(
     string? Cmd = null, string[]? Args = null, string? User = null, string? Role = null, double? Cpus = null, double? Mem = null,
-    double? Disk = null, double? Gpus = null, string[][]? Constraints = null, ContainerAnswer? Container = null, string[]? Uses = null);
+    double? Disk = null, double? Gpus = null, string[][]? Constraints = null, ContainerAnswer? Container = null, string[]? Uses = null)
+{
+    public int? Priority { get; init; }
+
+    public bool? Preemptible { get; init; }
+}
 
 /// <summary>Adds the settings that only a service has.</summary>
 internal record DefinitionAnswer(

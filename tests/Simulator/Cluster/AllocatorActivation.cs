@@ -58,12 +58,14 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     public AllocationOrders ReadOrders() => _orders;
 
-    public AllocationOrders Open(System.Collections.Immutable.ImmutableArray<string> agents)
+    public AllocationOrders Follow(Services.AgentQuery query)
     {
-        if (_orders.Opened.SequenceEqual(agents)) return _orders;
+        if (_orders.Opened.SequenceEqual(query.Opened) && query.HasHoldsOf(_orders)) return _orders;
 
-        _orders = _orders with { Opened = agents };
+        _orders = _orders with { Opened = query.Opened };
         RefreshOrders();
+        foreach (var slave in _allocator.PlanRescindsForHolds())
+            Ask(() => Cluster.Silos.Slave(slave).Runs(grain => grain.RescindOffers()), _ => { });
         return _orders;
     }
 
@@ -73,7 +75,8 @@ internal sealed class AllocatorActivation : SimulatedActivation
 
     public void RefreshOrders()
     {
-        _orders = _orders with { Deactivated = [.. Cluster.Records.Deactivated] };
+        var stored = Cluster.Services?.Store.All(AgentHold.Kind).ToImmutableDictionary(hold => hold.Key, hold => hold.Value.Total) ?? [];
+        _orders = _orders with { Deactivated = [.. Cluster.Records.Deactivated], Holds = Cluster.Machinery.ReadHolds(_orders.Holds, stored) };
         if (Cluster.Maintenance is not null || Cluster.Services is not null)
             _allocator.SetOrders(_orders = _orders.WithCordons(Cluster.Maintenance?.Stored.Cordons() ?? []));
         Raise();

@@ -12,6 +12,7 @@ using MesosOrleans.Reservations;
 using MesosOrleans.Services;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
+using HeldRoom = System.Collections.Immutable.ImmutableDictionary<string, MesosOrleans.Values.Resources>;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
@@ -68,6 +69,9 @@ internal sealed record ClusterMachinery
 
     /// <summary>What the allocator reads of the stored quotas.</summary>
     public Func<ImmutableDictionary<string, RoleQuota>, ImmutableDictionary<string, RoleQuota>> Quotas { get; init; } = quotas => quotas;
+
+    /// <summary>What the allocator makes of its former holds and the stored ones.</summary>
+    public Func<HeldRoom, HeldRoom, HeldRoom> ReadHolds { get; init; } = (_, stored) => stored;
 
     /// <summary>What the allocator reads of an admitted slave.</summary>
     public Func<SlaveInfo, SlaveInfo> Audited { get; init; } = info => info;

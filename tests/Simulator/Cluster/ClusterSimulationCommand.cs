@@ -13,13 +13,15 @@ internal static class ClusterSimulationCommand
     private static readonly Flag<bool> Services =
         Flag.Bool("services", false, "Simulates services, jobs and volumes under users' changes, maintenance and restores.");
 
+    private static readonly Flag<bool> Queue = Flag.Bool("queue", false, "Simulates arrays, dependent jobs and preemption under faults.");
+
     private static readonly Flag<bool> Links = Flag.Bool("links", false, "Simulates small clusters whose agents' links break and move.");
 
     private static readonly FlagSet Flags = new(
         "mesos sim cluster",
         "Simulates a cluster with crashes, pauses, partitions, and delayed, lost or duplicated messages. On a violation, prints the "
         + "seed and the shortest trace found, and exits with 1.",
-        [SimulationCommand.Seeds, SimulationCommand.From, Large, Quota, Services, Volumes, Links]);
+        [SimulationCommand.Seeds, SimulationCommand.From, Large, Quota, Services, Volumes, Queue, Links]);
 
     /// <param name="args">Flags.</param>
     /// <param name="machinery">The product as it is, or as tests have broken it.</param>
@@ -28,13 +30,14 @@ internal static class ClusterSimulationCommand
     {
         if (!ProgramFlags.Read(Flags, args, out var flags, out var exitCode))
             return exitCode;
-        if (new[] { Quota, Large, Services, Volumes, Links }.Count(flags.Get) > 1)
-            return ProgramFlags.Refuse(Flags.Name, "give only one of --quota, --large, --services, --volumes and --links");
+        if (new[] { Quota, Large, Services, Volumes, Queue, Links }.Count(flags.Get) > 1)
+            return ProgramFlags.Refuse(Flags.Name, "give only one of --quota, --large, --services, --volumes, --queue and --links");
 
         var (from, count) = (flags.Get(SimulationCommand.From), flags.Get(SimulationCommand.Seeds));
         Func<int, ClusterScenario> scenario = flags.Get(Quota) ? QuotaPlan.Scenario
             : flags.Get(Services) ? ServicePlan.Scenario
             : flags.Get(Volumes) ? VolumePlan.Scenario
+            : flags.Get(Queue) ? QueuePlan.Scenario
             : flags.Get(Links) ? ClusterScenario.Linked
             : flags.Get(Large) ? ClusterScenario.Large : MaintenancePlan.Mixed;
         var began = Stopwatch.GetTimestamp();

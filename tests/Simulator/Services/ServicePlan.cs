@@ -12,6 +12,9 @@ internal sealed record ServicePlan(bool HasStaticReservations, bool HasHungFrame
     /// <summary>See <see cref="VolumePlan"/>.</summary>
     public bool MovesVolumes { get; init; }
 
+    /// <summary>See <see cref="QueuePlan"/>.</summary>
+    public bool Queues { get; init; }
+
     private const int TroubledSeconds = 150;
 
     private static readonly ClusterStepKind[] Troubles =

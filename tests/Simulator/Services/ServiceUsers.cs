@@ -32,6 +32,12 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
 
     public void CreateAll() => Ask((scheduler, turn) =>
     {
+        if (services.Queues)
+        {
+            services.QueueUsers.CreateAll(scheduler, turn);
+            return;
+        }
+
         var random = cluster.World.Random;
         foreach (var id in MovesVolumes ? [Database] : Ids.Distinct().Where(_ => cluster.Chance(80)))
             Submit(scheduler, [new() { Id = id, Definition = Create(id, random) }], force: false);
@@ -41,6 +47,12 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
 
     public void Change(Random random) => Ask((scheduler, turn) =>
     {
+        if (services.Queues)
+        {
+            services.QueueUsers.Change(scheduler, random, turn);
+            return;
+        }
+
         if (MovesVolumes)
         {
             _volumeUsers.Change(scheduler, random);
@@ -71,8 +83,14 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
     });
 
     /// <summary>Does what only a person may do once the faults have stopped.</summary>
-    public void TidyUp() => Ask((scheduler, _) =>
+    public void TidyUp() => Ask((scheduler, turn) =>
     {
+        if (services.Queues)
+        {
+            services.QueueUsers.TidyUp(scheduler, turn);
+            return;
+        }
+
         var (view, requests) = (scheduler.Snapshot!.View(null), scheduler.Machine.Services.Requests);
         foreach (var deployment in view.Deployments.Where(one => one.AwaitsPromotion || one.CurrentStep < one.TotalSteps))
         {

@@ -1,3 +1,4 @@
+using MesosOrleans.Allocation;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
@@ -85,7 +86,7 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
 
         Machine.TakeFrameworksToEnd().ForEach(TearDown);
         if (Machine.BeginSurvey(World.GetUtcNow()) is { } query)
-            Inspect(query);
+            Survey(query);
         SetAlarm();
         _isInTurn = false;
         NextTurn();
@@ -141,11 +142,20 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
             Call);
     }
 
-    private void Inspect(AgentQuery query)
+    private void Survey(AgentQuery query) => Ask(
+        () => Cluster.Silos.Allocator().Answers(grain => (grain.IsReady, Orders: grain.Follow(query))),
+        allocator =>
+        {
+            if (allocator.IsReady) Inspect(query, allocator.Orders);
+            else Surveyed(null);
+        },
+        () => Surveyed(null));
+
+    private void Inspect(AgentQuery query, AllocationOrders orders)
     {
         List<SlaveView?> views = [];
         if (query.Inspect.IsEmpty)
-            Survey(query, []);
+            Complete(query, orders, []);
         foreach (var agent in query.Inspect)
             Ask(() => Cluster.Silos.Slave(new(agent)).Answers(grain => grain.Machine?.Describe(null, null)), Add, () => Add(null));
 
@@ -153,25 +163,25 @@ internal sealed class ServicesActivation(SimulatedCluster cluster, SimulatedProc
         {
             views.Add(view);
             if (views.Count == query.Inspect.Length)
-                Survey(query, [.. views.OfType<SlaveView>()]);
+                Complete(query, orders, [.. views.OfType<SlaveView>()]);
         }
     }
 
-    private void Survey(AgentQuery query, List<SlaveView> views) => Ask(
-        () => Cluster.Silos.Allocator().Answers(grain => (grain.IsReady, Orders: grain.Open(query.Opened), Usage: grain.ReadUsage())),
+    private void Complete(AgentQuery query, AllocationOrders orders, List<SlaveView> views) => Ask(
+        () => Cluster.Silos.Allocator().Answers(grain => (grain.IsReady, Usage: grain.ReadUsage())),
         allocator =>
         {
             var usage = query.ReadsQuota ? allocator.Usage : null;
             if (!allocator.IsReady || !query.ListsAll)
             {
-                Surveyed(allocator.IsReady ? AgentFacts.Of(allocator.Orders, null, _ => false, views, usage) : null);
+                Surveyed(allocator.IsReady ? AgentFacts.Of(orders, null, _ => false, views, usage) : null);
                 return;
             }
 
             Ask(
                 () => Cluster.Silos.Registrar().Hears((RegistrarActivation grain, Action<RegistryReading> reply) => grain.Read(reply)),
                 read => Surveyed(AgentFacts.Of(
-                    allocator.Orders, read.Slaves.Select(id => read.Registry.Slaves[id].Info), read.Unreachable.Contains, views, usage)),
+                    orders, read.Slaves.Select(id => read.Registry.Slaves[id].Info), read.Unreachable.Contains, views, usage)),
                 () => Surveyed(null));
         },
         () => Surveyed(null));

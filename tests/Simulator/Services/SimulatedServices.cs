@@ -22,6 +22,8 @@ internal sealed class SimulatedServices : IServiceAccess
         _spread = new(cluster, this);
         Routes = new(cluster, this);
         Data = new(cluster, this);
+        QueueUsers = new(cluster, this);
+        Queue = new(cluster, this, QueueUsers);
         cluster.World.After(TimeSpan.FromSeconds(1), KeepSchedulerActive);
         cluster.World.After(ServiceUsers.FirstChange, Users.CreateAll);
         if (cluster.Scenario.Services!.HasHungFramework)
@@ -50,6 +52,13 @@ internal sealed class SimulatedServices : IServiceAccess
 
     public RouteChecks Routes { get; }
 
+    public QueueUsers QueueUsers { get; }
+
+    public QueueChecks Queue { get; }
+
+    /// <summary>Preemption stops healthy copies and repeats runs on purpose, so such a run has checks of its own.</summary>
+    public bool Queues => _cluster.Scenario.Services!.Queues;
+
     public string DefaultUser => "nobody";
 
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) => null;
@@ -72,6 +81,13 @@ internal sealed class SimulatedServices : IServiceAccess
         if (Store.Writer != scheduler)
             return false;
         scheduler.WhenStored.ForEach(note => note());
+        if (Queues)
+        {
+            Queue.Storing(turn, scheduler);
+            Store.Write(turn);
+            return true;
+        }
+
         Data.Storing(turn);
         Volumes.Storing(turn);
         Runs.Storing(turn);
@@ -84,7 +100,7 @@ internal sealed class SimulatedServices : IServiceAccess
     public string? Unsettled()
     {
         Users.TidyUp();
-        return Data.Unsettled() ?? _aftermath.Unsettled();
+        return Queues ? Queue.Unsettled() : Data.Unsettled() ?? _aftermath.Unsettled();
     }
 
     /// <summary>A scheduler whose silo was declared dead goes on for as long as it lives.</summary>

@@ -82,9 +82,17 @@ internal sealed class SimulatedTasks(SimulatedCluster cluster, SimulatedServices
             return;
         }
 
-        services.Volumes.Started(task);
-        services.Runs.Started(task);
-        services.Copies.Started(task);
+        if (services.Queues)
+        {
+            services.Queue.Started(task);
+        }
+        else
+        {
+            services.Volumes.Started(task);
+            services.Runs.Started(task);
+            services.Copies.Started(task);
+        }
+
         var kind = SimulatedTask.KindOf(task.Command);
         task.HasServed = kind == SimulatedTask.Serves;
         if (kind == SimulatedTask.Crashes)

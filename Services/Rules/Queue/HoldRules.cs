@@ -1,0 +1,153 @@
+using MesosOrleans.Allocation;
+using MesosOrleans.Slaves;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// The life of a hold. It is stored first, and a later survey must show it in force before anything is killed for it. Each survey plans it
+/// again from what runs, so a victim that is not needed any more is spared, and a hold that cannot succeed ends.
+/// </summary>
+internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<string, Waiter> waiterOf)
+{
+    /// <summary>Bounds the planning of one survey, and the victims of one decision.</summary>
+    private const int MaxTasksPerSearch = 64;
+
+    /// <summary>A hold that waits keeps room idle, so each principal has few of them.</summary>
+    private const int MaxWaitsPerPrincipal = 4, MaxHoldsPerPrincipal = 64;
+
+    private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(20), Slack = TimeSpan.FromMinutes(1);
+
+    public void Review(HoldState hold, QueuedWork work, int tasks, WaitingWork needs, QueueRound round)
+    {
+        var turn = round.Turn;
+        if (round.ViewOf(hold.AgentId) is not { } agent)
+        {
+            if (hold.CreatedAt <= round.Facts.AskedAt) EndIfIdle(hold, turn);
+            return;
+        }
+
+        var plan = round.Search.PlanReady(work, needs, [agent], tasks, maxAgents: 1).FirstOrDefault()
+            ?? round.Search.PlanWait(work, needs, [agent], hold.Record.WaitingSince);
+        if (plan is null)
+        {
+            holds.Remove(hold, turn);
+            return;
+        }
+
+        // Those that are already gone stay listed, because the room is theirs.
+        var taken = hold.Record.Victims.Where(task => round.OccupantsOn(hold.AgentId).All(one => one.TaskId != task || one.IsLeaving));
+        var record = RecordOf(work, needs, plan, hold.Record.WaitingSince);
+        record = record with
+        {
+            Victims = [.. taken.Union(record.Victims)],
+
+            // Backfill must not move the time that it was measured against.
+            ExpectedAt = plan.Wait is null ? null : hold.Record.ExpectedAt ?? record.ExpectedAt,
+        };
+        var isInForce = round.Facts.Holds.GetValueOrDefault(hold.AgentId).Contains(record.Total) && hold.CreatedAt <= round.Facts.AskedAt;
+        holds.Put(hold, record, turn);
+        Follow(hold, plan, turn.Now);
+        if (plan.Victims is [_, ..] && isInForce && !round.Search.IsOfferedToOthers(agent, record)) Preempt(hold, work, plan, turn.Now);
+        else if (plan.Victims is [_, ..] || plan.IsFreeNow) EndIfIdle(hold, turn);
+        else hold.IdleSince = null;
+    }
+
+    /// <summary>Looks for room for those of the work's tasks that have none coming.</summary>
+    public void Place(QueuedWork work, WaitingWork needs, bool isUrgent, bool mayPreempt, QueueRound round)
+    {
+        var turn = round.Turn;
+        var waiter = waiterOf(work.Key);
+        var own = holds.Of(work.Key);
+        var agents = round.Facts.Inspected.Where(agent => IsOpenTo(work, IdOf(agent), turn.Now)).ToList();
+        var ofPrincipal = holds.All.FindAll(hold => context.Find(hold.Record.Work)?.Work.Principal == work.Work.Principal);
+        var covered = own.Where(hold => hold.Awaited == 0).Sum(hold => hold.Record.Tasks);
+        var tasks = Math.Min(work.Tasks, isUrgent ? MaxTasksPerSearch : 1) - covered;
+        var maxAgents = MaxHoldsPerPrincipal - ofPrincipal.Count;
+        var ready = round.Search.PlanReady(work with { MayPreempt = work.MayPreempt && mayPreempt }, needs, agents, tasks, maxAgents);
+        ready.ForEach(plan => Add(work, needs, plan, turn));
+        if (ready is [_, ..] || own is [_, ..] || turn.Now < waiter.RestsUntil) return;
+
+        // At least half of the agents stay free of waits.
+        var waits = holds.All.Count(hold => hold.Awaited > 0 && hold.Record.Priority >= work.Rank.Priority);
+        if (ofPrincipal.Count(hold => hold.Awaited > 0 && hold.Record.Priority >= work.Rank.Priority) >= MaxWaitsPerPrincipal
+            || waits >= Math.Max(1, round.AgentCount / 2))
+        {
+            return;
+        }
+
+        if (round.Search.PlanWait(work, needs, agents, waiter.Since) is { } wait) Add(work, needs, wait, turn);
+    }
+
+    /// <summary>Higher work takes over a hold, unless tasks were killed for that.</summary>
+    public bool IsOpenTo(QueuedWork work, string agent, DateTimeOffset now) => !waiterOf(work.Key).Avoids(agent, now)
+        && (holds.On(agent)?.Record is not { } hold || (hold.Priority < work.Rank.Priority && hold.Victims.IsEmpty));
+
+    private static string IdOf(SlaveView agent) => agent.Info.Id!.Value.Value;
+
+    private static AgentHold RecordOf(QueuedWork work, WaitingWork needs, HoldPlan plan, DateTimeOffset waitingSince)
+    {
+        var task = work.Work.Task;
+        var onAgent = needs.NeedsOn(plan.AgentId, isConnected: true);
+        var newVolumes = onAgent.CreatesVolumes ? onAgent.Volumes.Where(one => one.Type == PersistentVolumeType.Root) : [];
+        var withVolumes = task with { Disk = task.Disk + newVolumes.Sum(volume => volume.Size) };
+        return new()
+        {
+            Work = work.Key,
+            Role = task.Role,
+            Host = plan.Agent.Info.Hostname,
+            Priority = work.Rank.Priority,
+            PerTask = TaskAmounts.Of(withVolumes, task.Ports.Select(port => port.HostPort)),
+            Tasks = plan.Tasks,
+            WaitingSince = waitingSince,
+            ExpectedAt = plan.Wait?.ExpectedAt,
+            Victims = [.. plan.Victims.Select(victim => victim.TaskId)],
+        };
+    }
+
+    private void Add(QueuedWork work, WaitingWork needs, HoldPlan plan, Turn turn)
+    {
+        var hold = holds.Add(plan.AgentId, RecordOf(work, needs, plan, waiterOf(work.Key).Since), turn);
+        Follow(hold, plan, turn.Now);
+    }
+
+    /// <summary>The hold gets its time anew whenever fewer tasks are in its way.</summary>
+    private void Follow(HoldState hold, HoldPlan plan, DateTimeOffset now)
+    {
+        var awaited = plan.Wait?.Awaited.Count ?? 0;
+        if (hold.ExpiresAt is null || awaited < hold.Awaited) Prolong(hold, now + waiterOf(hold.Record.Work).HoldTime);
+        if (hold.Record.ExpectedAt is { } expected) Prolong(hold, expected + Slack);
+
+        hold.Awaited = awaited;
+    }
+
+    private static void Prolong(HoldState hold, DateTimeOffset until) => hold.ExpiresAt = hold.ExpiresAt > until ? hold.ExpiresAt : until;
+
+    private void Preempt(HoldState hold, QueuedWork work, HoldPlan plan, DateTimeOffset now)
+    {
+        hold.IdleSince = null;
+        foreach (var victim in plan.Victims)
+        {
+            context.Preempt(victim, work);
+            Prolong(hold, now + QueueRank.GraceOf(victim.Work!.Task) + Slack);
+        }
+    }
+
+    private void EndIfIdle(HoldState hold, Turn turn)
+    {
+        hold.IdleSince ??= turn.Now;
+        if (turn.Now - hold.IdleSince < MaxIdleTime) return;
+
+        waiterOf(hold.Record.Work).Avoid(hold.AgentId, turn.Now);
+        holds.Remove(hold, turn);
+    }
+}
+
+/// <summary>What the decisions about one survey share.</summary>
+internal sealed record QueueRound(AgentFacts Facts, RoomSearch Search, ILookup<string, Occupant> Own, int AgentCount, Turn Turn)
+{
+    private readonly Dictionary<string, SlaveView> _views = Facts.Inspected.ToDictionary(agent => agent.Info.Id!.Value.Value);
+
+    public SlaveView? ViewOf(string agent) => _views.GetValueOrDefault(agent);
+
+    public IEnumerable<Occupant> OccupantsOn(string agent) => Own[agent];
+}

@@ -1,0 +1,283 @@
+using System.Collections.Immutable;
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.Services;
+
+/// <summary>
+/// Helps the work that offers alone do not start. Offers go to work in the order of priority, but a large task never gets one while small
+/// ones take each piece that comes free, and nothing gets one on a full cluster. So the queue picks work that has waited, has a survey
+/// inspect a few likely agents, and lets <see cref="HoldRules"/> hold room there and preempt. While nothing waits, it costs nothing.
+/// </summary>
+internal sealed class WorkQueue
+{
+    private const int MaxWorksPerSurvey = 8, AgentsPerKind = 8;
+
+    /// <summary>How long work waits for an ordinary offer: with a possible victim, with a high priority, and otherwise.</summary>
+    private static readonly TimeSpan PreemptDelay = TimeSpan.FromMilliseconds(50), HighDelay = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan HoldDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>If more agents look free than a survey inspects, a victim is taken only after those have had time to offer.</summary>
+    private static readonly TimeSpan OffersDelay = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan UrgentSearchPause = TimeSpan.FromSeconds(2), SearchPause = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(1), LookTimePerWork = TimeSpan.FromMicroseconds(100);
+    private static readonly TimeSpan AgentListLifetime = TimeSpan.FromSeconds(10);
+
+    private readonly QueueContext _context;
+    private readonly Recovery _recovery;
+    private readonly HoldRules _rules;
+    private readonly Dictionary<string, Waiter> _waiters = [];
+
+    /// <summary>The work that the next survey is for. The agents are chosen once their list is known.</summary>
+    private List<Search> _searches = [];
+
+    private List<Search> _surveyed = [];
+    private AgentFacts? _listing;
+    private DateTimeOffset? _lookAt;
+    private DateTimeOffset _now;
+
+    /// <summary>The allocator may still keep a hold that has ended.</summary>
+    private bool _isAllocatorBehind;
+
+    public WorkQueue(IStoredRecords stored, QueueContext context, Recovery recovery, Turn turn)
+    {
+        _context = context;
+        _recovery = recovery;
+        Holds = new(stored, turn);
+        _rules = new(context, Holds, WaiterOf);
+        _isAllocatorBehind = stored.All(ServiceRecords.Framework).Count > 0;
+        if (recovery.IsNew) Holds.All.ForEach(hold => Holds.Remove(hold, turn));
+    }
+
+    public HoldTable Holds { get; }
+
+    public DateTimeOffset? NextWake => _lookAt;
+
+    public bool NeedsSurvey => Holds.Count > 0 || Holds.HasChanged || _searches is [_, ..] || _isAllocatorBehind;
+
+    /// <summary>The next survey is a step towards a launch, so it should not wait for the usual pause.</summary>
+    public bool IsHurried => Holds.HasChanged || _searches.Exists(search => search is { IsUrgent: true, IsAsked: false });
+
+    public bool NeedsAgents => _searches.Exists(search => search.Agents is null);
+
+    public bool NeedsQuota => Holds.Count > 0 || _searches is [_, ..];
+
+    /// <summary>Returns the agents to inspect, and the holds that the allocator should have.</summary>
+    public (IEnumerable<string> Agents, ImmutableDictionary<string, Resources> Holds) BeginSurvey()
+    {
+        _isAllocatorBehind |= Holds.HasChanged;
+        Holds.HasChanged = false;
+        _searches.ForEach(search => search.IsAsked = true);
+        _surveyed = _searches.FindAll(search => search.Agents is not null);
+        var amounts = Holds.Amounts;
+        return (amounts.Keys.Concat(_surveyed.SelectMany(search => search.Agents!)), amounts);
+    }
+
+    public void Observe(AgentFacts facts, Turn turn)
+    {
+        _now = turn.Now;
+        _isAllocatorBehind = facts.Holds.Keys.Any(agent => Holds.On(agent) is null);
+        if (facts.Agents is not null) _listing = facts with { Inspected = [] };
+
+        var surveyed = _surveyed;
+        _surveyed = [];
+        _searches.RemoveAll(surveyed.Contains);
+        if (_recovery.ExclusiveHold is null && facts.Usage is not null && Holds.Count + surveyed.Count > 0) Decide(facts, surveyed, turn);
+
+        ChooseAgents(turn);
+    }
+
+    /// <summary>Call this before the offer is matched.</summary>
+    public void Mark(OfferPool offer) => offer.Hold = Holds.On(offer.AgentId)?.Record;
+
+    /// <summary>Call this after the offer is matched, so that a hold ends in the write that stores its launch.</summary>
+    public void NoteLaunches(OfferPool offer, Turn turn)
+    {
+        foreach (var (key, count) in offer.Served)
+        {
+            _waiters.Remove(key);
+            if (Holds.On(offer.AgentId) is not { } hold || hold.Record.Work != key) continue;
+
+            if (hold.Record.Tasks > count) Holds.Put(hold, hold.Record with { Tasks = hold.Record.Tasks - count }, turn);
+            else Holds.Remove(hold, turn);
+        }
+    }
+
+    public void Advance(Turn turn)
+    {
+        _now = turn.Now;
+        EndHolds(turn);
+        if (!_context.HasWaiting || _recovery.ExclusiveHold is not null)
+        {
+            _waiters.Clear();
+            _searches.Clear();
+            _lookAt = null;
+            return;
+        }
+
+        var soon = turn.Now + (LookTimePerWork * _waiters.Count);
+        if (_lookAt is null || (turn.Revive && _lookAt > soon && _context.LowestPreemptible is not null)) _lookAt = soon;
+        if (_lookAt <= turn.Now) Look(turn);
+    }
+
+    /// <summary>The waiting work in the order in which it is helped.</summary>
+    public List<QueuedWork> InOrder() =>
+    [
+        .. _context.Waiting.OrderByDescending(work => work.Rank.Priority).ThenBy(work => work.Rank.IsJob)
+            .ThenBy(work => _waiters.GetValueOrDefault(work.Key)?.Since ?? DateTimeOffset.MaxValue).ThenBy(work => work.Since)
+            .ThenBy(work => work.Key, StringComparer.Ordinal),
+    ];
+
+    private Waiter WaiterOf(string key)
+    {
+        _waiters.TryAdd(key, new(_now));
+        return _waiters[key];
+    }
+
+    private void EndHolds(Turn turn)
+    {
+        foreach (var hold in Holds.Count == 0 ? [] : Holds.All)
+        {
+            var hasExpired = hold.ExpiresAt <= turn.Now;
+            if (hasExpired) WaiterOf(hold.Record.Work).HoldExpired(turn.Now);
+            if (hasExpired || _context.Find(hold.Record.Work) is null) Holds.Remove(hold, turn);
+        }
+    }
+
+    private void Look(Turn turn)
+    {
+        var waiting = InOrder();
+        var keys = waiting.Select(work => work.Key).ToHashSet();
+        foreach (var key in _waiters.Keys.Where(key => !keys.Contains(key)).ToList())
+        {
+            _waiters.Remove(key);
+        }
+
+        var next = turn.Now + LookPause;
+        var lowest = _context.LowestPreemptible;
+        foreach (var work in waiting)
+        {
+            var waiter = WaiterOf(work.Key);
+            var isUrgent = work.Rank.Priority > 0 || work.Rank.Priority > lowest;
+            var delay = work.Rank.Priority > lowest ? PreemptDelay : isUrgent ? HighDelay : HoldDelay;
+            var dueAt = waiter.Since + delay > waiter.NextSearchAt ? waiter.Since + delay : waiter.NextSearchAt;
+            if (dueAt > turn.Now) next = dueAt < next ? dueAt : next;
+            else if (MaySearch(work, isUrgent)) _searches.Add(new(work.Key, work.Work.Principal, isUrgent));
+        }
+
+        var earliest = turn.Now + PreemptDelay + (LookTimePerWork * waiting.Count);
+        _lookAt = next > earliest ? next : earliest;
+        ChooseAgents(turn);
+    }
+
+    /// <summary>One principal gets half of a survey, so that its work that fits nowhere cannot hide the others'.</summary>
+    private bool MaySearch(QueuedWork work, bool isUrgent)
+    {
+        if (_searches.Count >= MaxWorksPerSurvey || _searches.Exists(search => search.Key == work.Key)) return false;
+        if (_searches.Count(search => search.Principal == work.Work.Principal) >= MaxWorksPerSurvey / 2) return false;
+
+        var own = Holds.Of(work.Key);
+        return isUrgent ? own.Where(hold => hold.Awaited == 0).Sum(hold => hold.Record.Tasks) < work.Tasks : own is [];
+    }
+
+    private void ChooseAgents(Turn turn)
+    {
+        if (!NeedsAgents || _listing is not { } listing || turn.Now - listing.AskedAt > AgentListLifetime) return;
+
+        var search = new RoomSearch(_context, listing, _context.OccupantsOf(_ => true), turn.Now);
+        foreach (var one in _searches.FindAll(one => one.Agents is null))
+        {
+            WaiterOf(one.Key).Searched(one.IsUrgent ? UrgentSearchPause : SearchPause, turn.Now);
+            if (_context.Find(one.Key) is { } work) RuleFailure.Catch(() => Shortlist(one, work, search, listing.Agents!.Values, turn));
+            if (one.Agents is null or []) _searches.Remove(one);
+        }
+    }
+
+    /// <summary>Picks the agents that look free, those with the cheapest victims, and those that look free soonest.</summary>
+    private void Shortlist(Search target, QueuedWork work, RoomSearch search, IEnumerable<SlaveInfo> agents, Turn turn)
+    {
+        var needs = work.Needs();
+        var admitted = agents.Where(agent => _rules.IsOpenTo(work, agent.Id!.Value.Value, turn.Now) && search.Admits(work, needs, agent));
+
+        // Other frameworks may fill an agent that looks free, so equal agents take turns.
+        var shuffled = admitted.ToArray();
+        turn.Random.Shuffle(shuffled);
+        List<string> free = [];
+        List<(string Agent, RoomPlan Plan)> withVictims = [];
+        List<(string Agent, RoomPlan Plan)> withWait = [];
+        foreach (var agent in shuffled)
+        {
+            var id = agent.Id!.Value.Value;
+            var room = search.Guess(work, needs, agent);
+            var ready = room.PlanPreemption();
+            if (ready is { Victims: [] }) free.Add(id);
+            else if (ready is not null) withVictims.Add((id, ready));
+            else if (room.PlanWait() is { } wait) withWait.Add((id, wait));
+        }
+
+        var cheapest = withVictims.OrderBy(one => one.Plan.VictimCost).Take(Math.Clamp(work.Tasks, AgentsPerKind, 4 * AgentsPerKind));
+        var soonest = withWait.OrderBy(one => (one.Plan.ExpectedAt ?? DateTimeOffset.MaxValue, one.Plan.Awaited.Count)).Take(AgentsPerKind);
+        target.Agents = [.. free.Take(AgentsPerKind), .. cheapest.Concat(soonest).Select(one => one.Agent)];
+        target.SeesAllFree = free.Count <= AgentsPerKind;
+        target.IsAsked = false;
+    }
+
+    private void Decide(AgentFacts facts, List<Search> searches, Turn turn)
+    {
+        var inspected = facts.Inspected.Select(agent => agent.Info.Id!.Value.Value).ToHashSet();
+        var own = _context.OccupantsOf(inspected.Contains);
+        var round = new QueueRound(facts, new(_context, facts, own, turn.Now), own, _listing?.Agents?.Count ?? 1, turn);
+        var keys = Holds.All.Select(hold => hold.Record.Work).Union(searches.Select(search => search.Key));
+        var works = keys.Select(_context.Find).OfType<QueuedWork>();
+        foreach (var work in works.OrderByDescending(work => work.Rank.Priority).ToList())
+        {
+            // One bad definition stops only itself (invariant 12).
+            if (RuleFailure.Catch(() => Decide(work, searches.Find(search => search.Key == work.Key), round)) is not null)
+            {
+                Holds.Of(work.Key).ForEach(hold => Holds.Remove(hold, turn));
+            }
+        }
+    }
+
+    private void Decide(QueuedWork work, Search? search, QueueRound round)
+    {
+        var needs = work.Needs();
+        var left = work.Tasks;
+        foreach (var hold in Holds.Of(work.Key).OrderBy(hold => (hold.Awaited > 0, hold.Record.Victims.IsEmpty)))
+        {
+            foreach (var victim in hold.Record.Victims)
+            {
+                _context.ExplainStop(victim, work);
+            }
+
+            if (left > 0) _rules.Review(hold, work, Math.Min(left, hold.Record.Tasks), needs, round);
+            else Holds.Remove(hold, round.Turn);
+
+            left -= Holds.On(hold.AgentId) is null ? 0 : hold.Record.Tasks;
+        }
+
+        if (search is null) return;
+
+        var mayPreempt = search.SeesAllFree || round.Turn.Now - WaiterOf(work.Key).Since >= OffersDelay;
+        _rules.Place(work, needs, search.IsUrgent, mayPreempt, round);
+    }
+
+    private sealed class Search(string key, string? principal, bool isUrgent)
+    {
+        public string Key => key;
+
+        public string? Principal => principal;
+
+        public bool IsUrgent => isUrgent;
+
+        public List<string>? Agents { get; set; }
+
+        /// <summary>No agent outside <see cref="Agents"/> can have room.</summary>
+        public bool SeesAllFree { get; set; }
+
+        /// <summary>A survey has asked for what the search needs at present. If that one fails, the next has no reason to hurry.</summary>
+        public bool IsAsked { get; set; }
+    }
+}
