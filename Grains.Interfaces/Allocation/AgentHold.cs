@@ -45,5 +45,9 @@ internal sealed record AgentHold
     [Id(8)]
     public ImmutableArray<string> Victims { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>The role whose quota limit the work needs room in too. Work that yields to the hold takes none of it, on any agent.</summary>
+    [Id(9)]
+    public string? LimitedRole { get; init; }
+
     public Resources Total => Enumerable.Repeat(PerTask, Tasks).Aggregate(Resources.Empty, (sum, one) => sum + one);
 }

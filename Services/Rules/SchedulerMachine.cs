@@ -164,7 +164,7 @@ internal sealed class SchedulerMachine
     /// <summary>The launch round of the services lets the jobs of higher priorities go first, so only the others are left here.</summary>
     private void Match(List<OfferPool> offers, Turn turn)
     {
-        offers.ForEach(Queue.Mark);
+        Queue.Mark(offers);
         foreach (var workload in new IWorkload[] { Services, Volumes })
         {
             offers.ForEach(offer => workload.Offer(offer, turn));

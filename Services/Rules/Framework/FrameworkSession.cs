@@ -123,7 +123,8 @@ internal sealed class FrameworkSession(
                 _updates.Add(update);
                 if (!workloads.Any(workload => workload.Update(status, turn)))
                 {
-                    var runs = status.State is TaskState.Staging or TaskState.Starting or TaskState.Running;
+                    // An agent that dies in the middle of a kill does not go on with it.
+                    var runs = status.State is TaskState.Staging or TaskState.Starting or TaskState.Running or TaskState.Killing;
                     turn.Kills.AddRange(runs && !recovery.IsUnseen(status.SlaveId?.Value) ? [status.TaskId] : []);
                     turn.NeedsFence |= !status.IsReconciliation;
                 }

@@ -244,7 +244,7 @@ internal sealed class JobBook : IWorkload
         }
 
         var changed = Apply(attempt, () => RunRules.Update(attempt.Definition, attempt.Run, status, turn.Now), turn);
-        if (changed.State == JobRunState.Stopping && status.State != TaskState.Killing)
+        if (changed.State == JobRunState.Stopping && (status.State != TaskState.Killing || status.IsReconciliation))
         {
             turn.Kills.Add(status.TaskId);
             turn.KillReasons[status.TaskId] = RunRules.KillReasonOf(changed);

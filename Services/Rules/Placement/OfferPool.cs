@@ -49,13 +49,25 @@ internal sealed class OfferPool(Offer offer, Random random)
     /// <summary>The room that the queue keeps on this agent.</summary>
     public AgentHold? Hold { get; set; }
 
+    /// <summary>The holds, on any agent, that keep room in a quota limit of this offer's role.</summary>
+    public IReadOnlyList<AgentHold> QuotaHolds { get; set; } = [];
+
     /// <summary>By the key of a service or job: how many copies or runs it has launched.</summary>
     public Dictionary<string, int> Served { get; } = [];
 
     public void CountLaunchOf(string work) => Served[work] = Served.GetValueOrDefault(work) + 1;
 
     /// <summary>What is left, without the room that is held for other work.</summary>
-    public Resources LeftFor(QueueRank? rank) => Hold is null || rank is null ? Left : rank.Beside(Hold, Left);
+    public Resources LeftFor(QueueRank? rank)
+    {
+        if (rank is null) return Left;
+
+        // Work that holds room here must not wait for a hold of its equal elsewhere, or the two would wait for each other.
+        var isHolder = Hold?.Work == rank.Key;
+        var yieldsQuota = QuotaHolds.Any(hold => rank.YieldsTo(hold) && !(isHolder && hold.Priority == rank.Priority));
+        var left = yieldsQuota ? Left.Reserved : Left;
+        return Hold is null ? left : rank.Beside(Hold, left);
+    }
 
     public Room RoomFor(WorkNeeds needs) => Room.In(LeftFor(needs.Rank), needs);
 

@@ -40,6 +40,7 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         record = record with
         {
             Victims = [.. taken.Union(record.Victims)],
+            LimitedRole = record.LimitedRole ?? hold.Record.LimitedRole,
 
             // Backfill must not move the time that it was measured against.
             ExpectedAt = plan.Wait is null ? null : hold.Record.ExpectedAt ?? record.ExpectedAt,
@@ -100,6 +101,7 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
             Tasks = plan.Tasks,
             WaitingSince = waitingSince,
             ExpectedAt = plan.Wait?.ExpectedAt,
+            LimitedRole = plan.LimitedRole,
             Victims = [.. plan.Victims.Select(victim => victim.TaskId)],
         };
     }

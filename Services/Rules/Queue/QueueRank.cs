@@ -38,7 +38,7 @@ internal sealed record QueueRank(string Key, int Priority, bool IsJob)
         return free - kept;
     }
 
-    private bool YieldsTo(AgentHold hold)
+    public bool YieldsTo(AgentHold hold)
     {
         if (Key == hold.Work || Priority > hold.Priority) return false;
 

@@ -22,6 +22,10 @@ internal sealed class QuotaRoom(UsageReport? usage)
         _planned.AddRange(ChangesOf(freed));
     }
 
+    /// <summary>The outermost role with a limit that applies to this one, or null.</summary>
+    public string? LimitOver(string role) =>
+        _quotas.Where(one => !one.Value.Limits.IsEmpty && IsWithin(role, one.Key)).Select(one => one.Key).MinBy(name => name.Length);
+
     public bool Allows(string role, Resources taken, IEnumerable<Occupant> freed)
     {
         if (_quotas.Count == 0) return true;
@@ -46,7 +50,7 @@ internal sealed class QuotaRoom(UsageReport? usage)
         return true;
     }
 
-    private static bool IsWithin(string role, string ancestor) => role == ancestor || Reservation.IsBelow(role, ancestor);
+    public static bool IsWithin(string role, string ancestor) => role == ancestor || Reservation.IsBelow(role, ancestor);
 
     private static IEnumerable<Change> ChangesOf(IEnumerable<Occupant> freed) =>
         freed.Select(one => new Change(one.Work?.Task.Role ?? Resource.AnyRole, one.Resources.Unreserved, -1));

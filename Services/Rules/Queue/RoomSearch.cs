@@ -14,6 +14,9 @@ namespace MesosOrleans.Services;
 internal sealed record HoldPlan(SlaveView Agent, int Tasks, List<Occupant> Victims, RoomPlan? Wait, bool IsFreeNow)
 {
     public string AgentId => Agent.Info.Id!.Value.Value;
+
+    /// <inheritdoc cref="AgentHold.LimitedRole"/>
+    public string? LimitedRole { get; init; }
 }
 
 /// <summary>One round of planning on the agents of one survey. Each plan that it returns counts against budgets and quota.</summary>
@@ -51,7 +54,8 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
             if (best.Tasks == 1) used.Add(best);
         }
 
-        return used.ConvertAll(one => new HoldPlan(one.Agent, one.Tasks, one.Victims, null, one.Room.IsFreeNow));
+        var limited = _quota.LimitOver(work.Work.Task.Role);
+        return used.ConvertAll(one => new HoldPlan(one.Agent, one.Tasks, one.Victims, null, one.Room.IsFreeNow) { LimitedRole = limited });
     }
 
     /// <summary>Chooses the agent on which one task will fit soonest without further victims, if there is one.</summary>
@@ -63,7 +67,11 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
             if (Open(work, needs, agent, waitingSince).Room.PlanWait() is { } wait) plans.Add(new(agent, 1, [], wait, IsFreeNow: false));
         }
 
-        return plans.MinBy(plan => (plan.Wait!.ExpectedAt ?? DateTimeOffset.MaxValue, plan.Wait.Awaited.Count));
+        if (plans.MinBy(plan => (plan.Wait!.ExpectedAt ?? DateTimeOffset.MaxValue, plan.Wait.Awaited.Count)) is not { } best) return null;
+
+        // A wait can be long, so it stops the role's other work only if the limit is in the way.
+        var role = work.Work.Task.Role;
+        return _quota.Allows(role, best.Wait!.Taken.Unreserved, []) ? best : best with { LimitedRole = _quota.LimitOver(role) };
     }
 
     /// <summary>Whether the work could run on the agent if that were empty.</summary>

@@ -35,7 +35,7 @@ internal sealed class Waiter(DateTimeOffset now)
         HoldTime = HoldTime * 2 < MaxHoldTime ? HoldTime * 2 : MaxHoldTime;
     }
 
-    /// <summary>The agent had room and the work did not start there, for a reason that the queue cannot see.</summary>
+    /// <summary>Room was coming on the agent and the work did not start, for a reason that the queue cannot see.</summary>
     public void Avoid(string agent, DateTimeOffset at) => _avoided[agent] = at + UselessAgentPause;
 
     public bool Avoids(string agent, DateTimeOffset at) => _avoided.TryGetValue(agent, out var until) && at < until;

@@ -89,8 +89,18 @@ internal sealed class WorkQueue
         ChooseAgents(turn);
     }
 
-    /// <summary>Call this before the offer is matched.</summary>
-    public void Mark(OfferPool offer) => offer.Hold = Holds.On(offer.AgentId)?.Record;
+    /// <summary>Call this before the offers are matched.</summary>
+    public void Mark(List<OfferPool> offers)
+    {
+        if (Holds.Count == 0) return;
+
+        var limited = Holds.All.Select(hold => hold.Record).Where(hold => hold.LimitedRole is not null).ToList();
+        foreach (var offer in offers)
+        {
+            offer.Hold = Holds.On(offer.AgentId)?.Record;
+            offer.QuotaHolds = limited.FindAll(hold => QuotaRoom.IsWithin(offer.Offer.Role, hold.LimitedRole!));
+        }
+    }
 
     /// <summary>Call this after the offer is matched, so that a hold ends in the write that stores its launch.</summary>
     public void NoteLaunches(OfferPool offer, Turn turn)
@@ -142,6 +152,7 @@ internal sealed class WorkQueue
         {
             var hasExpired = hold.ExpiresAt <= turn.Now;
             if (hasExpired) WaiterOf(hold.Record.Work).HoldExpired(turn.Now);
+            if (hasExpired && hold.Awaited == 0) WaiterOf(hold.Record.Work).Avoid(hold.AgentId, turn.Now);
             if (hasExpired || _context.Find(hold.Record.Work) is null) Holds.Remove(hold, turn);
         }
     }

@@ -46,6 +46,10 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
         foreach (var job in turn.Writes.Values.OfType<Job>())
             Check(job);
 
+        // A copy that starts elsewhere uses quota that was freed for another, which may then need further victims.
+        if (turn.Writes.Values.Any(record => record is CopyRecord { Task: { ServiceId: QueueUsers.Urgent, State: TaskState.Staging } }))
+            _taken.Clear();
+
         var attempts = scheduler.Machine.Jobs.Attempts.ToList();
         foreach (var attempt in attempts.Where(one => one.Run.IsPreempted && _preempted.Add(one.Run.TaskId!)))
         {
@@ -55,8 +59,12 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
 
         foreach (var copy in scheduler.Machine.Services.Parts.Table.Copies.Values.Where(IsNewVictim))
             CheckCopy(copy, turn);
-        foreach (var ((_, agent), _) in turn.Writes.Where(write => write.Key.Kind == AgentHold.Kind.Name && write.Value is null))
-            _taken.Remove(agent);
+        foreach (var ((_, agent), record) in turn.Writes.Where(write => write.Key.Kind == AgentHold.Kind.Name))
+        {
+            cluster.Trace?.Invoke(record is AgentHold hold ? $"{hold.Work} holds {hold.Total} on {agent}" : $"the hold on {agent} ends");
+            if (record is null) _taken.Remove(agent);
+        }
+
         foreach (var array in scheduler.Machine.Jobs.Arrays.Open)
             Check(array);
     }
