@@ -49,7 +49,7 @@ public sealed partial class DocsTests
     private static readonly string[] FirstPages =
     [
         "README.md", "docs/getting-started/tutorial.md", "docs/services/services.md", "docs/services/jobs.md", "docs/services/secrets.md",
-        "docs/operating/security.md",
+        "docs/operating/security.md", "docs/services/batch.md", "docs/sharing/queue.md",
     ];
 
     public static TheoryData<string> Pages(bool first) => [.. DocsPages.Blocks(Repository.Root)
