@@ -48,6 +48,9 @@ internal static class BenchCommand
             ["start"] = (BenchFlags.Start, StartBench.Run),
             ["router"] = (Routes.RouterBench.Set, Routes.RouterBench.Run),
             ["gpus"] = (Gpus.GpuPlacementBench.Set, Gpus.GpuPlacementBench.Run),
+            ["queue"] = (Gpus.QueueTraceBench.Set, Gpus.QueueTraceBench.Run),
+            ["arrays"] = (Queue.ArraysBench.Set, Queue.ArraysBench.Run),
+            ["preemption"] = (Queue.PreemptionBench.Set, Queue.PreemptionBench.Run),
             ["peers"] = (PeersBench.Set, PeersBench.Run),
             ["containers"] = (BenchFlags.Containers, ContainersBench.Run),
         };

@@ -7,11 +7,17 @@ internal static class Aliases
     {
         ["deploy" or "apply" or "up", .. var rest] => ["service", "run", .. rest],
         ["scale" or "restart" or "rollback", ..] => ["service", .. args],
-        ["service" or "job", "logs", .. var rest] => ["logs", .. rest],
+        ["service", "logs", .. var rest] => ["logs", .. rest],
+        ["job", "logs", .. var rest] when Array.Exists(rest, IsForLogs) => ["logs", .. rest],
         ["deployment", .. var rest] => Resolve(["deployments", .. rest]),
         ["service" or "job" or "secret" or "deployments", "ls", .. var rest] => [args[0], "list", .. rest],
         ["service" or "job", "rm", .. var rest] => [args[0], "stop", .. rest],
         ["secret", "rm", .. var rest] => ["secret", "remove", .. rest],
         _ => args,
     };
+
+    /// <summary>Only <c>mesos logs</c> follows an output, cuts it, or takes the name of a task.</summary>
+    private static bool IsForLogs(string word) => word.StartsWith('-')
+        ? word.TrimStart('-').Split('=')[0] is "f" or "follow" or "p" or "previous" or "n" or "tail" or "since"
+        : word.Contains('#');
 }

@@ -16,7 +16,7 @@ internal static class GpuPlacementBench
     private static readonly Flag<int> Seeds = Flag.Integer("seeds", 10, "Number of runs to average.", min: 1).FromCommandLineOnly();
 
     private static readonly Flag<string> TasksFile =
-        Flag.Text("tasks", "openb_pod_list_default.csv", "The list of tasks in the folder. GPU models are ignored.").FromCommandLineOnly();
+        Flag.Text("tasks", GpuTrace.TasksFile, "The list of tasks in the folder. GPU models are ignored.").FromCommandLineOnly();
 
     public static readonly FlagSet Set = new FlagSet("mesos bench gpus",
         $"Places the tasks of Alibaba's GPU trace of 2023 on its machines. FOLDER holds {GpuTrace.MachinesFile} and the tasks.",

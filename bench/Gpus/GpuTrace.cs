@@ -8,10 +8,22 @@ namespace MesosOrleans.Bench.Gpus;
 /// <summary>A task of the trace. It gets whole GPUs, but only the thousandths that it asked for count as allocated.</summary>
 internal sealed record TraceTask(TaskTemplate Template, long RequestedMilli);
 
+/// <summary>A task that the trace's cluster has run. Its times are seconds.</summary>
+/// <param name="Template">It gets whole GPUs.</param>
+/// <param name="Arrival">When it was created.</param>
+/// <param name="Duration">From its start to its deletion.</param>
+/// <param name="Class">The column <c>qos</c>.</param>
+internal sealed record TimedTask(TaskTemplate Template, long Arrival, long Duration, string Class)
+{
+    public bool IsUrgent => Class == "LS";
+
+    public bool IsSpare => Class == "BE";
+}
+
 /// <summary>Alibaba's GPU trace of 2023 ("openb"), from "Beware of Fragmentation" (Weng and others, USENIX ATC 2023).</summary>
 internal sealed record GpuTrace(SlaveInfo[] Machines, TraceTask[] Tasks)
 {
-    public const string MachinesFile = "openb_node_list_gpu_node.csv";
+    public const string MachinesFile = "openb_node_list_gpu_node.csv", TasksFile = "openb_pod_list_default.csv";
 
     public long CapacityMilli { get; } = Machines.Sum(machine => machine.Resources.Milli("gpus"));
 
@@ -34,6 +46,22 @@ internal sealed record GpuTrace(SlaveInfo[] Machines, TraceTask[] Tasks)
             : throw new BenchException($"the trace in {folder} needs a machine with GPUs and a task that asks for some");
     }
 
+    /// <summary>The tasks that have a start time, in the order of their arrival.</summary>
+    public static IEnumerable<TimedTask> ReadTimed(string folder)
+    {
+        var path = Path.Combine(folder, TasksFile);
+        var rows = Cells(path, "cpu_milli", "memory_mib", "num_gpu", "creation_time", "deletion_time", "scheduled_time", "qos");
+        List<TimedTask> tasks = [];
+        foreach (var (row, cells) in rows.Index().Where(one => one.Item[5] != ""))
+        {
+            var numbers = Numbers(cells[..^1], row, path);
+            var template = new TaskTemplate { Cpus = numbers[0] / 1000.0, Mem = numbers[1], Gpus = (int)numbers[2] };
+            tasks.Add(new(template, numbers[3], numbers[4] - numbers[5], cells[^1]));
+        }
+
+        return tasks.OrderBy(task => task.Arrival);
+    }
+
     /// <summary>The shuffled tasks and then random repeats, as far as they ask for at most this share of all GPUs.</summary>
     public IEnumerable<TraceTask> Arrivals(int seed, int demandPercent)
     {
@@ -47,15 +75,20 @@ internal sealed record GpuTrace(SlaveInfo[] Machines, TraceTask[] Tasks)
         }
     }
 
-    private static List<long[]> Rows(string path, params string[] columns)
+    private static List<long[]> Rows(string path, params string[] columns) =>
+        [.. Cells(path, columns).Select((cells, row) => Numbers(cells, row, path))];
+
+    private static long[] Numbers(string[] cells, int row, string path) => Array.ConvertAll(cells, cell =>
+        long.TryParse(cell, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new BenchException($"row {row + 1} of {path} has no whole number in one of its columns, but '{cell}'"));
+
+    private static List<string[]> Cells(string path, params string[] columns)
     {
         if (!File.Exists(path)) throw new BenchException($"{path} does not exist: give the folder that holds the trace's CSV files");
         var lines = File.ReadAllLines(path).Where(line => line.Length > 0).Select(line => line.Split(',')).ToList();
         var places = Array.ConvertAll(columns, column => Array.IndexOf(lines.FirstOrDefault([]), column));
         if (places.Contains(-1)) throw new BenchException($"{path} needs the columns {string.Join(", ", columns)}");
-        return [.. lines.Skip(1).Select((cells, row) => Array.ConvertAll(places, place =>
-            long.TryParse(cells.ElementAtOrDefault(place), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                ? number
-                : throw new BenchException($"row {row + 1} of {path} has no whole number in column {place + 1}")))];
+        return [.. lines.Skip(1).Select(cells => Array.ConvertAll(places, place => cells.ElementAtOrDefault(place) ?? ""))];
     }
 }

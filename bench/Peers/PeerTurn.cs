@@ -34,6 +34,11 @@ internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int Co
     /// <summary>The turn measures an <see cref="IdleAgent"/>, and not a local cluster.</summary>
     public bool IsAgentAlone { get; init; }
 
+    /// <summary>The turn measures only a <see cref="PeerPreemption"/>.</summary>
+    public bool IsPreemption { get; init; }
+
+    public Task<double> TimePreemption(CancellationToken cancel) => (this with { IsPreemption = true }).RunIsolated<double>(cancel);
+
     public async Task<PeerFigures> Run(CancellationToken cancel) =>
         await RunIsolated<PeerFigures>(cancel) with { Agent = await (this with { IsAgentAlone = true }).RunIsolated<IdleAgent>(cancel) };
 
@@ -103,6 +108,8 @@ internal sealed record PeerTurn(PeerKind Kind, string Program, int Count, int Co
         }
 
         var start = await Time(peer.Start, 1);
+        if (IsPreemption) return await new PeerPreemption(Kind, http).Measure().WaitAsync(StepTimeout);
+
         await Task.Delay(TimeSpan.FromSeconds(IdleSeconds));
         var memory = Math.Round(GroupMemory.Bytes(OtherProcesses()) / 1048576.0, 1);
         var list = await Time(peer.ListAgents, Repetitions);

@@ -11,7 +11,7 @@ internal static class PeersBench
     private static readonly Flag<string?> Release = Flag.Optional("release", FlagKinds.Path,
         "Folder of the release to measure. By default deploy/release.sh builds one, which takes minutes.").FromCommandLineOnly();
 
-    private static readonly Flag<string?> Nomad = Flag.Optional("nomad", FlagKinds.Path,
+    public static readonly Flag<string?> Nomad = Flag.Optional("nomad", FlagKinds.Path,
         "The nomad program. By default micromamba installs conda-forge's in artifacts/nomad.").FromCommandLineOnly();
 
     private static readonly Flag<int> Runs =
@@ -35,12 +35,8 @@ internal static class PeersBench
         var mesos = flags.Get(Release) is { } folder
             ? Existing(Path.Combine(folder, "bin", "mesos"), "give --release a folder that deploy/release.sh has made")
             : null;
-        var nomad = flags.Get(Nomad) is { } program ? Existing(program, "give --nomad the path of the nomad program") : null;
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
-        {
-            throw new FlagException("this benchmark runs each cluster in its own namespaces; run it as root on Linux");
-        }
-
+        var nomad = GivenNomad(flags);
+        DemandRoot();
         if (!(Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(bin => File.Exists(Path.Combine(bin, "busybox"))))
         {
             throw new FlagException("the copies of the services run 'busybox httpd'; install busybox");
@@ -63,6 +59,19 @@ internal static class PeersBench
         Console.Write(report.Table());
         return report.Json();
     }
+
+    public static void DemandRoot()
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
+        {
+            throw new FlagException("this benchmark runs each cluster in its own namespaces; run it as root on Linux");
+        }
+    }
+
+    public static async Task<string> FindNomad(FlagValues flags, CancellationToken cancel) => GivenNomad(flags) ?? await InstallNomad(cancel);
+
+    private static string? GivenNomad(FlagValues flags) =>
+        flags.Get(Nomad) is { } program ? Existing(program, "give --nomad the path of the nomad program") : null;
 
     private static async Task<string> InstallNomad(CancellationToken cancel)
     {

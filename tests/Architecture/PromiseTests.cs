@@ -14,6 +14,7 @@ public sealed partial class PromiseTests
         "partitioned leader", "partitioned agent", "paused leader",
         "rolling upgrade", "runbook", "restore", "volumes survive crashes", "roll",
         "service failover", "job failover", "draining a service", "./run", "native command line", "native agent",
+        "array failover", "preemption",
     ];
 
     private static readonly ILookup<string, string> Covered =

@@ -34,6 +34,28 @@ public sealed class ServicePageTests(WatchedCluster watched, ServiceCluster serv
     }
 
     [Fact]
+    public async Task The_queue_shows_what_waits_and_leads_to_an_arrays_counts()
+    {
+        var cluster = services.Cluster;
+        await ServiceCluster.Post(cluster, "/v2/jobs", """{"id": "wide", "cmd": "true", "array": "1-50", "cpus": 9999, "priority": 3}""");
+        await ServiceCluster.Post(cluster, "/v2/jobs", """{"id": "later", "cmd": "true", "after": ["wide"]}""");
+        await ServiceCluster.Post(cluster, "/v2/jobs/wide/runs", "{}");
+
+        await using var window = await Open("/ui/queue");
+        await window.Reads("No agent fits");
+        await window.Reads("Run 1 waits for run 1 of wide");
+        await window.Pictures("queue");
+        await window.IsNoWiderThanItsWindow();
+        await window.Link("wide").ClickAsync();
+        await window.Reads("0 of 50 succeeded");
+        await window.Picture("array");
+
+        Assert.Empty(window.Problems);
+        await new MarathonClient(cluster.Master).Expect(200, "DELETE jobs/later");
+        await new MarathonClient(cluster.Master).Expect(200, "DELETE jobs/wide");
+    }
+
+    [Fact]
     public async Task A_service_is_scaled_but_not_from_a_page_under_another_name()
     {
         await services.Put("/small", """{"instances": 0}""");

@@ -104,10 +104,30 @@ internal static class DefinitionTargets
         HOME
         """;
 
+    private const string ArrayJob = """
+        {"id": "etl/clean", "cmd": "clean", "array": "1-9:2,20%3", "after": ["extract"], "priority": -5, "preemptible": true,
+         "retryOn": "loss", "failureWebhook": "https://example.com/hook"}
+        """;
+
+    private const string Chronos = """
+        {"name": "Report", "command": "report", "schedule": "R/2020-01-01T02:30:00+01:00/PT6H", "epsilon": "PT30M", "cpus": 0.5,
+         "environmentVariables": [{"name": "A", "value": "b"}], "constraints": [["rack", "EQUALS", "r1"]], "fetch": [{"uri": "http://a/b"}],
+         "parents": [], "shell": false, "arguments": ["-v"], "container": {"image": "tool", "network": "BRIDGE", "volumes": []}}
+        """;
+
+    private const string Metronome = """
+        {"id": "a.b", "labels": {"x": "y"}, "description": "z", "dependencies": [{"id": "c"}], "schedules": [{"cron": "0 3 * * *"}],
+         "run": {"cmd": "save", "restart": {"policy": "ON_FAILURE", "activeDeadlineSeconds": 9}, "ucr": {"image": {"id": "tool"}},
+           "secrets": {"key": {"source": "/key"}}, "placement": {"constraints": [{"attribute": "rack", "operator": "EQ", "value": "r1"}]}}}
+        """;
+
     public static IReadOnlyList<FuzzTarget> All { get; } =
     [
         Json("app", body => Stable(body, ReadApp), App, Container, Pod, WithSetup),
-        Json("job", body => Stable(body, ReadJob), Job),
+        Json("job", body => Stable(body, ReadJob), Job, ArrayJob),
+        Json("run", body => RunJson.ReadStart(body, "job"), """{"env": {"DAY": "monday"}, "after": ["extract#3", "/a/b"]}"""),
+        Json("lines", body => RunJson.ReadLines(body, "job"), """{"lines": [{"number": 1, "text": "echo"}]}"""),
+        new("foreign-job", FuzzTarget.Bytes([Chronos, Metronome]), ReadForeignJob),
         Json("group", body => GroupUpdate.Put(new(new ServicesView()), "/", body, prunes: true), Group, """{"scaleBy": 1.5}"""),
         new("definition-file", FuzzTarget.Bytes([Yaml, Group, WithVariables]), ReadFile),
         new("env-file", FuzzTarget.Bytes([Env]), ReadEnvFile),
@@ -155,6 +175,18 @@ internal static class DefinitionTargets
         {
             var text = InputText.Decode("file", input);
             return ComposeYaml.IsCompose(text) && JsonToYaml.Write(new ComposeFile("file", text, LocalFiles.None, new()).Root).Length > 0;
+        }
+        catch (CliException)
+        {
+            return false;
+        }
+    }
+
+    private static bool ReadForeignJob(ReadOnlySpan<byte> input)
+    {
+        try
+        {
+            return ForeignJob.Translate(new("file", input), DateTimeOffset.UnixEpoch)?.Definition.ToJsonString().Length > 0;
         }
         catch (CliException)
         {
