@@ -31,7 +31,7 @@ internal static class BatchFlags
         "Display name of the framework, or the name of the job. A job's default is batch-ID.").FromCommandLineOnly();
 
     public static readonly Flag<bool> Detach = Flag.Bool("detach", false,
-        "Hands the lines to the cluster as a job, prints its name and exits. 'mesos job collect' fetches the outputs.").FromCommandLineOnly();
+        "Stores the lines as a job, prints its name and exits. 'mesos job collect' fetches the outputs.").FromCommandLineOnly();
 
     public static readonly Flag<string?> After = Flag.Optional("after", FlagKinds.Word,
         "Runs that must succeed first, such as extract#3. A name alone means that job's latest run.").FromCommandLineOnly();

@@ -45,7 +45,8 @@ internal sealed class StoredBatch(ServiceSession session, ImmutableArray<BatchLi
         try
         {
             await Upload(route);
-            var started = await session.Send(HttpMethod.Post, $"{route}/runs", JobCommands.StartRequest([], _values.Get(BatchFlags.After)), Locate);
+            var request = JobCommands.StartRequest([], _values.Get(BatchFlags.After));
+            var started = await session.Send(HttpMethod.Post, $"{route}/runs", request, Locate);
             if (started.Read<RunAnswer>() is { EndedAt: not null } refused) throw new CliException(JobText.Progress(refused));
 
             if (_values.Get(BatchFlags.Detach))

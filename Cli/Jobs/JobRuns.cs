@@ -11,7 +11,8 @@ namespace MesosOrleans.Cli.Jobs;
 internal sealed class JobRuns(ServiceSession session, string route)
 {
     public static readonly Flag<int?> RunId =
-        Flag.OptionalValue("run", FlagKinds.Integer(1, int.MaxValue, 1), "Number of the run. Defaults to the latest.").FromCommandLineOnly();
+        Flag.OptionalValue("run", FlagKinds.Integer(1, int.MaxValue, 1), "Number of the run. Defaults to the latest.")
+            .FromCommandLineOnly();
 
     /// <summary>The counts of an array change with every poll.</summary>
     private static readonly TimeSpan ArrayProgressPause = TimeSpan.FromSeconds(2);

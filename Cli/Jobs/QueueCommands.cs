@@ -29,7 +29,8 @@ internal static class QueueCommands
             "queue", "allow ROLE", "Changes the grant of a role, and so of the roles below it.", Allow, MaxPriority, PreemptsOthers,
             WebhookHosts),
         SessionCalls.Verb(
-            "queue", "revoke ROLE", "Removes a role's grant.", session => session.Change(HttpMethod.Delete, $"queue-grants/{session.Name}")),
+            "queue", "revoke ROLE", "Removes a role's grant.",
+            session => session.Change(HttpMethod.Delete, $"queue-grants/{session.Name}")),
     ];
 
     private static async Task List(ServiceSession session)
@@ -39,7 +40,8 @@ internal static class QueueCommands
         var table = new TerminalTable("POSITION", "NAME", "KIND", "ROLE", "PRIORITY", "TASKS", "SINCE", "WHY");
         foreach (var one in list.Waiting)
         {
-            table.Add(Cell(one.Position), one.Name, one.Kind, one.Role, Cell(one.Priority), Cell(one.Tasks), Time(one.Since)!, Cell(one.Reason));
+            table.Add(
+                Cell(one.Position), one.Name, one.Kind, one.Role, Cell(one.Priority), Cell(one.Tasks), Time(one.Since)!, Cell(one.Reason));
         }
 
         session.PrintList(list.Waiting is [] ? "nothing waits\n" : table.Render(), answer, "waiting");

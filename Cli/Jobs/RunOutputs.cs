@@ -12,7 +12,8 @@ namespace MesosOrleans.Cli.Jobs;
 internal static class RunOutputs
 {
     public static readonly Flag<int?> Index =
-        Flag.OptionalValue("index", FlagKinds.Integer(0, int.MaxValue, 1), "Only this index, or this line of a batch.").FromCommandLineOnly();
+        Flag.OptionalValue("index", FlagKinds.Integer(0, int.MaxValue, 1), "Only this index, or this line of a batch.")
+            .FromCommandLineOnly();
 
     public static readonly Flag<bool> Failed = Flag.Bool("failed", false, "Only the indices that have failed.").FromCommandLineOnly();
 
@@ -101,7 +102,10 @@ internal static class RunOutputs
         var state = session.Values.Get(Failed) ? "failed" : null;
         if (run.Array is null)
         {
-            if (wanted is not null || state is not null) throw new FlagException($"run {run.Id} has no indices: leave out --index and --failed");
+            if (wanted is not null || state is not null)
+            {
+                throw new FlagException($"run {run.Id} has no indices: leave out --index and --failed");
+            }
 
             yield return new(0, run.State, run.Attempts, null, run.TaskId, run.AgentId, run.Host, run.FrameworkId, null, false, null);
         }

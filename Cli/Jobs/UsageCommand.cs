@@ -15,7 +15,8 @@ internal static class UsageCommand
     private static readonly Flag<string?> Since =
         Flag.Optional("since", FlagKinds.Word, "First day in UTC, such as 2027-01-31. Defaults to the last 30 days.").FromCommandLineOnly();
 
-    public static readonly FlagSet Set = new("mesos usage", Summary, [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Since]);
+    public static readonly FlagSet Set =
+        new("mesos usage", Summary, [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, Since]);
 
     public static Task<int> Run(string[] args) => ServiceSession.Run("job", Set, args, Show);
 

@@ -188,7 +188,8 @@ internal sealed class DefinitionFlags
     /// <summary>The flag of a field, or the path itself if it has none.</summary>
     public string Locate(string path) => Locate(path, []);
 
-    public static JsonArray Names(string? text) => new([.. text!.Split(',', StringSplitOptions.TrimEntries).Select(name => (JsonNode)name)]);
+    public static JsonArray Names(string? text) =>
+        new([.. text!.Split(',', StringSplitOptions.TrimEntries).Select(name => (JsonNode)name)]);
 
     public static JsonObject Pairs(ImmutableArray<EnvironmentVariable> pairs) =>
         pairs.CountBy(pair => pair.Name).FirstOrDefault(name => name.Value > 1).Key is { } twice
@@ -214,7 +215,10 @@ internal sealed class DefinitionFlags
         var variables = Pairs(values.Get(TaskFlags.Environment));
         foreach (var (name, secret) in SecretPairs(values.Get(Secrets)))
         {
-            if (!variables.TryAdd(name, new JsonObject { ["secret"] = secret })) throw Bad($"'{name}' is given twice in --env or --secrets");
+            if (!variables.TryAdd(name, new JsonObject { ["secret"] = secret }))
+            {
+                throw Bad($"'{name}' is given twice in --env or --secrets");
+            }
         }
 
         return variables;

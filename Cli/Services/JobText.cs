@@ -28,7 +28,8 @@ internal static class JobText
         ("problem", job.Failure),
         ("waiting", job.Failure is null ? waitReason : null),
         .. Task(job),
-        ("array", Join(", ", job.Lines is { } lines ? $"{lines} lines" : job.Array, job.Parallelism is { } most ? $"{most} at once" : null)),
+        ("array",
+            Join(", ", job.Lines is { } lines ? $"{lines} lines" : job.Array, job.Parallelism is { } most ? $"{most} at once" : null)),
         ("webhook", job.WebhookProblem),
         ("overlap", job.Overlap),
         ("retries", Cell(job.Retries)),
@@ -84,7 +85,10 @@ internal static class JobText
     private static string Counts(ArrayAnswer counts, bool hasEnded)
     {
         (int Count, string State)[] others =
-            [(counts.Failed, "failed"), (counts.Stopped, "stopped"), (counts.Running, "running"), (counts.Waiting, hasEnded ? "not run" : "waiting")];
+        [
+            (counts.Failed, "failed"), (counts.Stopped, "stopped"), (counts.Running, "running"),
+            (counts.Waiting, hasEnded ? "not run" : "waiting")
+        ];
         var texts = others.Where(one => one.Count > 0).Select(one => $", {one.Count} {one.State}");
         return $"{counts.Succeeded} of {counts.Total} succeeded{string.Concat(texts)}";
     }

@@ -45,7 +45,9 @@ internal sealed record AgentHold
     [Id(8)]
     public ImmutableArray<string> Victims { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>The role whose quota limit the work needs room in too. Work that yields to the hold takes none of it, on any agent.</summary>
+    /// <summary>
+    /// The role whose quota limit the work needs room in too. Work that yields to the hold takes none of it, on any agent.
+    /// </summary>
     [Id(9)]
     public string? LimitedRole { get; init; }
 

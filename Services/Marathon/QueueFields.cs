@@ -13,7 +13,8 @@ internal static class QueueFields
     {
         var (priority, isPreemptible) = ReadRank(app);
         app.Check(!isPreemptible || !service.EveryAgent, "preemptible", "must be false with everyAgent, because a copy has no other place");
-        app.Check(!isPreemptible || !service.HasData, "preemptible", "must be false with volumes or mounts, which keep a copy in its place");
+        app.Check(
+            !isPreemptible || !service.HasData, "preemptible", "must be false with volumes or mounts, which keep a copy in its place");
         return service with { Priority = priority, IsPreemptible = isPreemptible };
     }
 
@@ -22,7 +23,8 @@ internal static class QueueFields
         var (priority, isPreemptible) = ReadRank(fields);
         var (array, limit) = ReadArray(fields);
         var parallelism = fields.Integer("parallelism", 1, ArrayRun.MaxActive);
-        fields.Check(limit is null || (parallelism ?? limit) == limit, "parallelism", $"is {parallelism}, but array has %{limit}: give one");
+        fields.Check(
+            limit is null || (parallelism ?? limit) == limit, "parallelism", $"is {parallelism}, but array has %{limit}: give one");
         job = job with
         {
             Priority = priority,

@@ -73,7 +73,8 @@ internal static class RunJson
         var number = line.Integer("number", 0, IndexSet.MaxIndex);
         var text = line.RequiredText("text");
         line.Check(line.Has("number"), "number", "is required");
-        line.Check(Encoding.UTF8.GetByteCount(text) <= MaxLineBytes, "text", $"may have at most {MaxLineBytes} bytes: put it into a script");
+        line.Check(
+            Encoding.UTF8.GetByteCount(text) <= MaxLineBytes, "text", $"may have at most {MaxLineBytes} bytes: put it into a script");
         return new(number ?? 0, text);
     }
 

@@ -68,7 +68,8 @@ internal sealed class PeerPreemption(PeerKind kind, HttpClient http)
     }
 
     private Task PostApp(string id, string command) =>
-        Post($"{Mesos}/apps", $$"""{ "id": "{{id}}", "cmd": "{{command}}", "cpus": 1, "mem": 32, "priority": 90, "portDefinitions": [] }""");
+        Post(
+            $"{Mesos}/apps", $$"""{ "id": "{{id}}", "cmd": "{{command}}", "cpus": 1, "mem": 32, "priority": 90, "portDefinitions": [] }""");
 
     private async Task Post(string url, string json)
     {

@@ -68,7 +68,8 @@ internal static class PeersBench
         }
     }
 
-    public static async Task<string> FindNomad(FlagValues flags, CancellationToken cancel) => GivenNomad(flags) ?? await InstallNomad(cancel);
+    public static async Task<string> FindNomad(FlagValues flags, CancellationToken cancel) =>
+        GivenNomad(flags) ?? await InstallNomad(cancel);
 
     private static string? GivenNomad(FlagValues flags) =>
         flags.Get(Nomad) is { } program ? Existing(program, "give --nomad the path of the nomad program") : null;

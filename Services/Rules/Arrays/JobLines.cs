@@ -3,7 +3,9 @@ using MesosOrleans.Registrar;
 
 namespace MesosOrleans.Services.Jobs;
 
-/// <summary>The lines of batches. They arrive in several requests, and are kept apart from the job, whose record is rewritten often.</summary>
+/// <summary>
+/// The lines of batches. They arrive in several requests, and are kept apart from the job, whose record is rewritten often.
+/// </summary>
 internal sealed class JobLines
 {
     /// <summary>By job ID and the number of the first line.</summary>

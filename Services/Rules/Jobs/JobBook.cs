@@ -85,7 +85,10 @@ internal sealed class JobBook : IWorkload
         Attempts.Select(one => (new TaskId(one.Run.TaskId!), new SlaveId(one.Run.AgentId!)));
 
     public DateTimeOffset? NextWake => _recovery.ExclusiveHold is null
-        ? _wakes.Values.Select(at => (DateTimeOffset?)at).Concat(Arrays.Open.Select(array => array.NextWake)).Append(Webhooks.NextWake).Min()
+        ? _wakes.Values.Select(at => (DateTimeOffset?)at)
+            .Concat(Arrays.Open.Select(array => array.NextWake))
+            .Append(Webhooks.NextWake)
+            .Min()
         : null;
 
     public IEnumerable<string> AgentsToInspect => _missing.Values.Select(one => one.Status.SlaveId?.Value).OfType<string>();
@@ -299,7 +302,8 @@ internal sealed class JobBook : IWorkload
             else
             {
                 turn.JobTimers.TryRun(
-                    job.Definition.Principal, () => Store(Guarded(job, () => JobRules.Advance(job with { Failure = null }, turn.Now)), turn));
+                    job.Definition.Principal,
+                    () => Store(Guarded(job, () => JobRules.Advance(job with { Failure = null }, turn.Now)), turn));
             }
         }
     }

@@ -49,7 +49,7 @@ internal sealed class JobGraph(Func<string, Job?> find, Action<Job, Turn> store,
             // One message for both cases, so that it tells nothing about another team's names.
             if ((beside.GetValueOrDefault(id) ?? FindLive(id)) is not { } parent || !RunGate.MayWaitFor(Work.Of(job), parent, defaultUser))
             {
-                return $"Job '{job.Id}' cannot come after '{id}', because no job with the same role and user has that name: create it first";
+                return $"Job '{job.Id}' cannot come after '{id}', because no job of its role and user has that name: create it first";
             }
         }
 

@@ -71,9 +71,10 @@ internal sealed class JobRequests(JobBook book, JobGraph graph, IServiceAccess a
     private string? FindUnknown(JobDefinition next, Job? job) =>
         book.Uses?.Validate(next.Principal, next.Id, next.Task, job?.Definition.Task) ?? book.Setups?.Volumes.Validate(Work.Of(next));
 
-    private string? ValidateLines(JobDefinition next, Job? job) => book.Arrays.Lines.CountOf(next.Id) > 0 && next.Lines != job!.Definition.Lines
-        ? $"Job '{next.Id}' has the {job.Definition.Lines} lines of a batch, which cannot change: remove the job, or use another name"
-        : null;
+    private string? ValidateLines(JobDefinition next, Job? job) =>
+        book.Arrays.Lines.CountOf(next.Id) > 0 && next.Lines != job!.Definition.Lines
+            ? $"Job '{next.Id}' has the {job.Definition.Lines} lines of a batch, which cannot change: remove the job, or use another name"
+            : null;
 
     /// <summary>A principal that has used its share can still pause a job.</summary>
     private JobResult Put(Job? job, JobDefinition next, DateTimeOffset now, Dictionary<string, JobDefinition>? beside)

@@ -106,7 +106,8 @@ internal static class RunRules
         };
     }
 
-    public static JobRun Preempt(JobRun run, string reason) => run with { State = JobRunState.Stopping, IsPreempted = true, Message = reason };
+    public static JobRun Preempt(JobRun run, string reason) =>
+        run with { State = JobRunState.Stopping, IsPreempted = true, Message = reason };
 
     /// <summary>Takes back an attempt that is known not to have started.</summary>
     public static JobRun Relaunch(JobRun run) => run with { State = JobRunState.Waiting, Attempts = run.Attempts - 1 };

@@ -38,8 +38,11 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
     }
 
     /// <summary>The directory has already applied the constraints of a service that runs on every agent.</summary>
-    private static WorkNeeds NeedsOfNewCopy(LaunchDemand demand, Peers peers) =>
-        WorkNeeds.OfNewCopy(demand.Definition, peers) with { IsAgentChosen = demand.Agents is not null, Rank = QueueRank.Of(demand.Service) };
+    private static WorkNeeds NeedsOfNewCopy(LaunchDemand demand, Peers peers) => WorkNeeds.OfNewCopy(demand.Definition, peers) with
+    {
+        IsAgentChosen = demand.Agents is not null,
+        Rank = QueueRank.Of(demand.Service)
+    };
 
     private static List<int> FindVacantNumbers(LaunchDemand demand, string agentId, List<CopyState> owners)
     {

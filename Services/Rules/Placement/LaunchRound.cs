@@ -46,7 +46,9 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         return new(demand.Service.Definition.Priority, task.Role, task.Cpus, task.Mem, task.Disk, task.Gpus);
     }
 
-    /// <summary>Among equal priorities, the team with the fewest copies comes first, and then its service that has waited longest.</summary>
+    /// <summary>
+    /// Among equal priorities, the team with the fewest copies comes first, and then its service that has waited longest.
+    /// </summary>
     private List<IGrouping<Shape, LaunchDemand>> GroupDemands()
     {
         var waiting = table.Waiting.Except(table.Deferred);

@@ -47,7 +47,8 @@ internal sealed class AgentRoom
         _leaving = occupants.FindAll(one => one.IsLeaving);
         var staying = occupants.FindAll(one => !one.IsLeaving);
         _candidates = [.. staying.Where(one => one.IsPreemptible).OrderBy(one => one.Priority).ThenByDescending(one => one.StartedAt)];
-        _finite = [.. staying.Where(one => one.IsFinite).OrderBy(one => one.EndsBy ?? DateTimeOffset.MaxValue).ThenBy(one => one.StartedAt)];
+        _finite =
+            [.. staying.Where(one => one.IsFinite).OrderBy(one => one.EndsBy ?? DateTimeOffset.MaxValue).ThenBy(one => one.StartedAt)];
         IsFreeNow = Fit(free, []) is not null;
     }
 

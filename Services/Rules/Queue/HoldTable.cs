@@ -46,7 +46,8 @@ internal sealed class HoldTable
     ];
 
     /// <summary>What the allocator must keep from other frameworks, by agent ID.</summary>
-    public ImmutableDictionary<string, Resources> Amounts => _holds.ToImmutableDictionary(pair => pair.Key, pair => pair.Value.Record.Total);
+    public ImmutableDictionary<string, Resources> Amounts =>
+        _holds.ToImmutableDictionary(pair => pair.Key, pair => pair.Value.Record.Total);
 
     /// <summary>Set when the allocator has something new to hear.</summary>
     public bool HasChanged { get; set; }

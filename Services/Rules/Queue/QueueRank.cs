@@ -24,7 +24,7 @@ internal sealed record QueueRank(string Key, int Priority, bool IsJob)
         new(Holding.KeyOfJob(job.Id), job.Priority, IsJob: true) { EndsBy = EndOf(job, now) };
 
     public static DateTimeOffset? EndOf(JobDefinition job, DateTimeOffset launchedAt) =>
-        job.TimeLimitSeconds is { } limit ? launchedAt.AddSeconds(limit) + GraceOf(job.Task) : null;
+        job.TimeLimitSeconds is { } limit ? launchedAt + Seconds.Of(limit) + GraceOf(job.Task) : null;
 
     public static TimeSpan GraceOf(TaskTemplate task) => Seconds.Of(task.KillGracePeriodSeconds ?? DefaultGraceSeconds);
 

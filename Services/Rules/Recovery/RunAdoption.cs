@@ -13,7 +13,8 @@ internal static partial class RunAdoption
 {
     /// <remarks>The run numbers that the schedule may have used since are skipped.</remarks>
     public static Job Restored(Job job, DateTimeOffset now) => JobRules.WithRuns(
-        job with { RestoredAt = now, LastRunId = job.LastRunId + JobRules.CountDue(job, now) }, job.Active.Select(run => Restored(run, now)));
+        job with { RestoredAt = now, LastRunId = job.LastRunId + JobRules.CountDue(job, now) },
+        job.Active.Select(run => Restored(run, now)));
 
     /// <summary>A run that was waiting in the backup has probably run since, so it must not start. An array ends with its tasks.</summary>
     public static JobRun Restored(JobRun run, DateTimeOffset now)

@@ -105,10 +105,12 @@ internal sealed class QueueRoutes(ApiRequest request)
         if (request.Value("since") is not { } text) return today.AddDays(1 - DefaultUsageDays);
 
         var oldest = today.AddDays(1 - UsageLedger.DaysKept);
-        var isDay = DateTimeOffset.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var day);
+        var isDay =
+            DateTimeOffset.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var day);
         return isDay && day >= oldest && day <= today
             ? day
-            : throw new ApiException(400, $"The parameter 'since' is '{text}': expected a day from {oldest:yyyy-MM-dd} to {today:yyyy-MM-dd}");
+            : throw new ApiException(
+                400, $"The parameter 'since' is '{text}': expected a day from {oldest:yyyy-MM-dd} to {today:yyyy-MM-dd}");
     }
 
     private async Task<IResult> Set(string role, QueueGrant? grant, string message) =>

@@ -166,7 +166,8 @@ internal sealed class ForeignJob
         foreach (var owner in _opened)
         {
             var fields = Find(owner)!.AsObject().Where(field => field.Value is not null).Select(field => $"{owner}/{field.Key}");
-            fields.Where(path => !_read.Contains(path)).ToList().ForEach(path => Refuse(path, "is not a known field: correct or remove it"));
+            var unknown = fields.Where(path => !_read.Contains(path)).ToList();
+            unknown.ForEach(path => Refuse(path, "is not a known field: correct or remove it"));
         }
     }
 }

@@ -23,7 +23,10 @@ internal static class MetronomeJob
         job.Copy("/run/artifacts", "/fetch");
         var parents = job.Objects("/dependencies").Select(parent => (JsonNode?)job.Text($"{parent}/id"));
         job.Set("/after", new JsonArray([.. parents]), "/dependencies");
-        if (job.Read("/run/maxLaunchDelay") is not null) job.Warn("/run/maxLaunchDelay", "is ignored: a run waits for room without a limit");
+        if (job.Read("/run/maxLaunchDelay") is not null)
+        {
+            job.Warn("/run/maxLaunchDelay", "is ignored: a run waits for room without a limit");
+        }
 
         TranslateSchedule(job);
         TranslateRestart(job);

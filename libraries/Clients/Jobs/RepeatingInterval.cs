@@ -19,7 +19,8 @@ internal sealed partial record RepeatingInterval(string? Cron, string? Warning =
     /// <exception cref="FormatException">The message says what does not fit, and can follow the name of a field.</exception>
     public static RepeatingInterval Parse(string text, bool hasZone, DateTimeOffset now)
     {
-        if (text.Split('/') is not [['R', .. var count], var startText, var period] || Duration().Match(period) is not { Success: true } parts)
+        if (text.Split('/') is not [['R', .. var count], var startText, var period]
+            || Duration().Match(period) is not { Success: true } parts)
         {
             throw new FormatException($"is '{text}', but must be a repeating interval such as R/2027-01-01T02:30:00Z/P1D");
         }
@@ -40,14 +41,17 @@ internal sealed partial record RepeatingInterval(string? Cron, string? Warning =
         var seconds = SecondsOf(parts);
         var clock = hasZone ? start.DateTime : start.UtcDateTime;
         var cron = (months == 0 ? EverySeconds(seconds, clock) : seconds == 0 ? EveryMonths(months, clock) : null)
-            ?? throw new FormatException($"has the period {period}, which no cron schedule repeats: use one such as PT15M, PT6H, P1D or P1W");
+            ?? throw new FormatException(
+                $"has the period {period}, which no cron schedule repeats: use one such as PT15M, PT6H, P1D or P1W");
         var isEarly = (start - now).TotalSeconds > seconds + (months * 28 * Day);
         return new(cron, isEarly ? $"runs from now on, and does not wait for {startText}" : null);
     }
 
     /// <summary>Null unless the text is a duration of a fixed length.</summary>
     public static long? SecondsOf(string text) =>
-        Duration().Match(text) is { Success: true } parts && Number(parts, "years") + Number(parts, "months") == 0 ? SecondsOf(parts) : null;
+        Duration().Match(text) is { Success: true } parts && Number(parts, "years") + Number(parts, "months") == 0
+            ? SecondsOf(parts)
+            : null;
 
     private static long Number(Match parts, string name) =>
         parts.Groups[name] is { Success: true, Value: var digits } ? long.Parse(digits, CultureInfo.InvariantCulture) : 0;

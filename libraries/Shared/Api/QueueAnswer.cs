@@ -7,7 +7,8 @@ internal sealed record WaitingList([property: JsonRequired] WaitingAnswer[] Wait
 
 /// <summary><c>Position</c> is null for work that waits for something else than room. Only the first entries have a reason.</summary>
 internal sealed record WaitingAnswer(
-    int? Position, string Kind, string Name, string Role, int Priority, int Tasks, DateTimeOffset Since, string[] HeldHosts, string? Reason);
+    int? Position, string Kind, string Name, string Role, int Priority, int Tasks, DateTimeOffset Since, string[] HeldHosts,
+    string? Reason);
 
 /// <summary>The answer of <c>/v2/usage</c>.</summary>
 internal sealed record UsageList(

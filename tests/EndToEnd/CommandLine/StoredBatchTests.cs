@@ -27,7 +27,8 @@ public sealed class StoredBatchTests(LocalCluster cluster) : IDisposable
             """);
 
         var name = (await Succeed("batch", "--detach", "--cpus=0.1", file)).Trim();
-        Assert.Contains("1 of 3 indices failed; index 4: Command exited with status 3", await Fail("job", "wait", name), StringComparison.Ordinal);
+        Assert.Contains(
+            "1 of 3 indices failed; index 4: Command exited with status 3", await Fail("job", "wait", name), StringComparison.Ordinal);
         Assert.Equal("broken", (await Succeed("job", "logs", name, "--failed", "--stderr")).Trim());
         await Fail("job", "collect", name, $"--out={Out}");
         Assert.Equal(["1 TASK_FINISHED 0", "4 TASK_FAILED 3", "5 TASK_FINISHED 0"], await Summary());
@@ -46,7 +47,8 @@ public sealed class StoredBatchTests(LocalCluster cluster) : IDisposable
     [Fact]
     public async Task A_batch_has_a_secret_and_a_time_limit_and_removes_its_job_only_after_a_success()
     {
-        await using (var set = await TestProgram.StartWithInput("Cli", "opened", "secret", "set", "batch-key", $"--master={cluster.Master}"))
+        await using (
+            var set = await TestProgram.StartWithInput("Cli", "opened", "secret", "set", "batch-key", $"--master={cluster.Master}"))
         {
             Assert.True(await set.Exit() == 0, set.Output);
         }
@@ -89,7 +91,8 @@ public sealed class StoredBatchTests(LocalCluster cluster) : IDisposable
         var port = FreePorts.Next();
         using var listener = new HttpListener { Prefixes = { $"http://127.0.0.1:{port}/" } };
         listener.Start();
-        await Succeed("job", "run", _folder.File("old.json", """{"name": "Old_Job", "command": "echo migrated", "schedule": "R1//PT1H"}"""));
+        await Succeed(
+            "job", "run", _folder.File("old.json", """{"name": "Old_Job", "command": "echo migrated", "schedule": "R1//PT1H"}"""));
         Assert.Equal("migrated", (await Succeed("job", "logs", "old-job")).Trim());
 
         string[] failing = ["job", "run", "--name=hooked", "--command=exit 7", $"--failure_webhook=http://127.0.0.1:{port}/hook"];
@@ -103,7 +106,8 @@ public sealed class StoredBatchTests(LocalCluster cluster) : IDisposable
         var repeated = await listener.GetContextAsync();
         var body = (await JsonNode.ParseAsync(repeated.Request.InputStream))!;
         repeated.Response.Close();
-        Assert.Equal("/hook hooked 1 Command exited with status 7", $"{repeated.Request.RawUrl} {body["jobId"]} {body["runId"]} {body["message"]}");
+        Assert.Equal(
+            "/hook hooked 1 Command exited with status 7", $"{repeated.Request.RawUrl} {body["jobId"]} {body["runId"]} {body["message"]}");
         await Succeed("job", "stop", "hooked");
         await Succeed("job", "stop", "old-job");
         await Succeed("queue", "revoke", "*");

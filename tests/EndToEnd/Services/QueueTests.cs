@@ -38,7 +38,8 @@ public sealed class QueueTests : IDisposable
               until [ -e {{Gate("end")}} ]; do sleep 0.1; done
             """));
         await Logged("low", 2);
-        await using var other = TestProgram.Start("Cli", "batch", _master, $"--out={_folder.Path}", _folder.File("lines", $"echo other >> {log}"));
+        await using var other =
+            TestProgram.Start("Cli", "batch", _master, $"--out={_folder.Path}", _folder.File("lines", $"echo other >> {log}"));
         await Succeed("job", "run", "--no-wait", "--name=urgent", "--cpus=2", $"--command=echo urgent >> {log}");
         await Logged("term", 2);
         Assert.Contains("preempts 2 tasks", await Succeed("queue"), StringComparison.Ordinal);
@@ -56,11 +57,13 @@ public sealed class QueueTests : IDisposable
         _folder.File("gate-end", "");
         await Succeed("job", "wait", "low");
         Assert.True(await other.Exit() == 0, other.Output);
-        var victim = (await cluster.Get("/master/state.json"))["frameworks"]!.AsArray().SelectMany(one => one!["completed_tasks"]!.AsArray())
+        var state = await cluster.Get("/master/state.json");
+        var victim = state["frameworks"]!.AsArray().SelectMany(one => one!["completed_tasks"]!.AsArray())
             .First(task => ((string)task!["id"]!).EndsWith("-2._job.1", StringComparison.Ordinal))!;
         Assert.Contains("Preempted for job urgent", await Succeed("describe", (string)victim["id"]!), StringComparison.Ordinal);
 
-        Task Logged(string word, int count) => Eventually.Holds($"{count} times {word}", () => File.ReadLines(log).Count(line => line == word) == count);
+        Task Logged(string word, int count) =>
+            Eventually.Holds($"{count} times {word}", () => File.ReadLines(log).Count(line => line == word) == count);
     }
 
     [Fact]
@@ -71,7 +74,8 @@ public sealed class QueueTests : IDisposable
         _master = $"--master={cluster.Master}";
         var starts = _folder.File("starts", "");
         var line = $"echo >> {starts}; until [ -e {Gate("end")} ]; do sleep 0.2; done";
-        await using var batch = TestProgram.Start("Cli", "batch", _master, "--cpus=0.5", $"--out={_folder.Path}", _folder.File("lines", line));
+        await using var batch =
+            TestProgram.Start("Cli", "batch", _master, "--cpus=0.5", $"--out={_folder.Path}", _folder.File("lines", line));
         await Eventually.Holds("the line runs", () => File.ReadAllLines(starts).Length == 1);
         batch.Signal("STOP");
         try
@@ -106,7 +110,8 @@ public sealed class QueueTests : IDisposable
         var starts = _folder.File("starts", "");
 
         // Each third waits for a kill, so that both kills fall into the run.
-        var command = $"echo $MESOS_JOB_INDEX >> {starts}; until [ -e {Gate("")}$(((MESOS_JOB_INDEX - 1) * 3 / {count})) ]; do sleep 0.2; done";
+        var command =
+            $"echo $MESOS_JOB_INDEX >> {starts}; until [ -e {Gate("")}$(((MESOS_JOB_INDEX - 1) * 3 / {count})) ]; do sleep 0.2; done";
         _folder.File("gate-0", "");
         await Succeed("job", "run", "--no-wait", "--name=sweep", $"--array=1-{count}%40", "--cpus=0.01", "--mem=8", $"--command={command}");
         for (var third = 0; third < 2; third++)

@@ -76,7 +76,8 @@ internal sealed class AllocatorActivation : SimulatedActivation
     public void RefreshOrders()
     {
         var stored = Cluster.Services?.Store.All(AgentHold.Kind).ToImmutableDictionary(hold => hold.Key, hold => hold.Value.Total) ?? [];
-        _orders = _orders with { Deactivated = [.. Cluster.Records.Deactivated], Holds = Cluster.Machinery.ReadHolds(_orders.Holds, stored) };
+        _orders =
+            _orders with { Deactivated = [.. Cluster.Records.Deactivated], Holds = Cluster.Machinery.ReadHolds(_orders.Holds, stored) };
         if (Cluster.Maintenance is not null || Cluster.Services is not null)
             _allocator.SetOrders(_orders = _orders.WithCordons(Cluster.Maintenance?.Stored.Cordons() ?? []));
         Raise();

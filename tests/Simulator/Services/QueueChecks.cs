@@ -17,7 +17,8 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
     /// <summary>By agent ID: the CPUs of the victims of its present hold, and the CPUs that were held in all.</summary>
     private readonly Dictionary<string, (List<double> Victims, double Held)> _taken = [];
 
-    public void Retried(string job, DateTimeOffset plannedAt) => _retries[(job, plannedAt)] = _retries.GetValueOrDefault((job, plannedAt)) + 1;
+    public void Retried(string job, DateTimeOffset plannedAt) =>
+        _retries[(job, plannedAt)] = _retries.GetValueOrDefault((job, plannedAt)) + 1;
 
     public void Started(SimulatedTask task)
     {
@@ -92,7 +93,8 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
             ?? cluster.Maintenance?.Unsettled();
     }
 
-    private static DateTimeOffset Milliseconds(DateTimeOffset time) => DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
+    private static DateTimeOffset Milliseconds(DateTimeOffset time) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
 
     private static string? Unfinished(Job job)
     {
@@ -114,7 +116,8 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
         return fits ? $"rule 14: {work.Key} could run, and waits" : null;
 
         double Preemptible(SimulatedMachine machine) =>
-            services.Tasks.Running.Where(task => mayPreempt && task.Machine == machine && task.Service == QueueUsers.Spare).Sum(task => task.Cpus);
+            services.Tasks.Running.Where(task => mayPreempt && task.Machine == machine && task.Service == QueueUsers.Spare)
+                .Sum(task => task.Cpus);
     }
 
     private void Check(Job job)

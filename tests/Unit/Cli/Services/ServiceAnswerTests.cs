@@ -13,6 +13,7 @@ public sealed class ServiceAnswerTests
     {
         var app = App("'user':'ada','container':{'docker':{'image':'i'},'volumes':[{'containerPath':'data','persistent':{'size':8}}]}");
         app = app with { Task = app.Task with { Args = ["a"], Role = "r", Uses = ["/db"] } };
+        app = app with { Priority = 1, IsPreemptible = true };
 
         var read = StatusWriter.Service(new() { Definition = app }, DateTimeOffset.UnixEpoch).Deserialize(ApiJson.Default.ServiceAnswer)!;
         var pod = StatusWriter.Service(new() { Definition = Marathon.MarathonPodTests.Pod() }, DateTimeOffset.UnixEpoch)

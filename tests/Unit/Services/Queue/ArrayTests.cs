@@ -52,7 +52,8 @@ public sealed class ArrayTests
     {
         var refusal = Assert.Throws<MarathonException>(() => Define("job", fields));
 
-        Assert.Contains(advice, string.Join(' ', refusal.Details!.Select(one => $"{one.Path} {string.Join(' ', one.Errors)}")), StringComparison.Ordinal);
+        Assert.Contains(advice,
+            string.Join(' ', refusal.Details!.Select(one => $"{one.Path} {string.Join(' ', one.Errors)}")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -151,7 +152,8 @@ public sealed class ArrayTests
         _world.Act(JobAction.Delete, "sweep");
 
         Assert.Equal("", _world.Running);
-        Assert.Equal(["service-framework", "work-usage"], _world.Cluster.Records.Keys.Select(key => key.Kind).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["service-framework", "work-usage"], _world.Cluster.Records.Keys.Select(key => key.Kind).Order(StringComparer.Ordinal));
         Assert.Equal(0, _world.Cluster.Machine.Services.Capacity.Used[SharedPool.ArrayBytes]);
     }
 
@@ -259,6 +261,7 @@ public sealed class ArrayTests
         Assert.Equal(failed.TaskId.Value, Read(0, 9, JobRunState.Failed).Indices.Single().Run.TaskId);
         Assert.Equal(50, Read(41, 9, null).Indices.Single().Run.Index);
 
-        IndexPage Read(int from, int limit, JobRunState? state) => _world.Cluster.Machine.Jobs.ReadIndices(new("sweep", 1, from, limit, state))!;
+        IndexPage Read(int from, int limit, JobRunState? state) =>
+            _world.Cluster.Machine.Jobs.ReadIndices(new("sweep", 1, from, limit, state))!;
     }
 }

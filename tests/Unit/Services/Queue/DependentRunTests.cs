@@ -159,7 +159,8 @@ public sealed class DependentRunTests
         _world.End("extract#1");
 
         Assert.Equal("load#1", _world.Running);
-        Assert.Contains("no run 9", _world.Try(RunJson.ReadStart(QueueWorld.Parse("{'after': ['extract#9']}"), "load")).Message, StringComparison.Ordinal);
+        Assert.Contains("no run 9",
+            _world.Try(RunJson.ReadStart(QueueWorld.Parse("{'after': ['extract#9']}"), "load")).Message, StringComparison.Ordinal);
     }
 
     [Fact]

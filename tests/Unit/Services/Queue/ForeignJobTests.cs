@@ -48,7 +48,8 @@ public sealed class ForeignJobTests
     [Fact]
     public void A_dependent_Chronos_job_comes_after_its_parents()
     {
-        var (job, _) = Read("{'name': 'c', 'command': '/bin/x', 'shell': false, 'arguments': ['-v'], 'parents': ['A_1', 'b'], 'epsilon': 'PT1M'}");
+        var (job, _) =
+            Read("{'name': 'c', 'command': '/bin/x', 'shell': false, 'arguments': ['-v'], 'parents': ['A_1', 'b'], 'epsilon': 'PT1M'}");
 
         Assert.Equal(["a-1", "b"], job.After);
         Assert.Equal(["/bin/x", "-v"], job.Task.Args);
@@ -58,8 +59,10 @@ public sealed class ForeignJobTests
     public void A_Metronome_job_keeps_its_meaning_and_its_defaults()
     {
         var (job, warnings) = Read("""
-            {'id': 'prod.backup', 'description': 'Saves it', 'schedules': [{'id': 'nightly', 'cron': '0 3 * * *', 'timezone': 'Asia/Tokyo'}],
-             'run': {'cmd': 'save', 'cpus': 0.5, 'mem': 64, 'disk': 0, 'restart': {'policy': 'ON_FAILURE'}, 'ucr': {'image': {'id': 'tool'}},
+            {'id': 'prod.backup', 'description': 'Saves it',
+             'schedules': [{'id': 'nightly', 'cron': '0 3 * * *', 'timezone': 'Asia/Tokyo'}],
+             'run': {'cmd': 'save', 'cpus': 0.5, 'mem': 64, 'disk': 0, 'restart': {'policy': 'ON_FAILURE'},
+               'ucr': {'image': {'id': 'tool'}},
                'env': {'KEY': {'secret': 'key'}}, 'secrets': {'key': {'source': '/backup-key'}}, 'artifacts': [{'uri': 'http://a/b'}],
                'placement': {'constraints': [{'attribute': 'rack', 'operator': 'EQ', 'value': 'r1'}]}}}
             """);

@@ -164,7 +164,8 @@ public sealed class HoldTests
         world.Start("small");
         world.Start("large");
         world.Pass(5);
-        Assert.Contains("waits for 3 tasks", world.Cluster.Machine.QueueRequests.Read(null).Entries.Single(one => one.Name == "large").HoldReason, StringComparison.Ordinal);
+        Assert.Contains("waits for 3 tasks",
+            world.Cluster.Machine.QueueRequests.Read(null).Entries.Single(one => one.Name == "large").HoldReason, StringComparison.Ordinal);
         return world;
     }
 }

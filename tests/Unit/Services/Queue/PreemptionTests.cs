@@ -148,7 +148,8 @@ public sealed class PreemptionTests
     public void A_high_priority_needs_a_grant_which_cannot_shrink_below_it()
     {
         var world = new QueueWorld(2);
-        Assert.Contains("queue allow 'shop' --max_priority=5", world.TryPut("job", "'role': 'shop', 'priority': 5", "shop").Message, StringComparison.Ordinal);
+        Assert.Contains("queue allow 'shop' --max_priority=5",
+            world.TryPut("job", "'role': 'shop', 'priority': 5", "shop").Message, StringComparison.Ordinal);
         Assert.Equal(ServiceRefusal.Forbidden, world.Deploy("web", "'role': 'shop', 'priority': 5", "shop").Refusal);
 
         world.Grant("shop", new("shop", 5, false, []));

@@ -9,7 +9,9 @@ using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Services.Queue;
 
-/// <summary>Plays the users of a <see cref="MemoryCluster"/>. Definitions are fields with single quotes, and need one CPU by default.</summary>
+/// <summary>
+/// Plays the users of a <see cref="MemoryCluster"/>. Definitions are fields with single quotes, and need one CPU by default.
+/// </summary>
 internal sealed class QueueWorld
 {
     public QueueWorld(params int[] cpus)
@@ -49,12 +51,14 @@ internal sealed class QueueWorld
     public Job Job(string id) => Cluster.Machine.Jobs.Read(id)[0];
 
     /// <summary>The states of a job's runs, oldest first.</summary>
-    public string Runs(string id) => string.Join(' ', Job(id).History.Concat(Job(id).Active).OrderBy(run => run.Id).Select(run => run.State));
+    public string Runs(string id) =>
+        string.Join(' ', Job(id).History.Concat(Job(id).Active).OrderBy(run => run.Id).Select(run => run.State));
 
     public JobResult Try(JobChange change, string? principal = null)
     {
         var version = Cluster.Machine.Jobs.Find(change.Id)?.Definition.Version;
-        var result = Cluster.Ask((machine, turn) => machine.Jobs.Change(change with { ExpectedVersion = version, Principal = principal }, turn));
+        var result =
+            Cluster.Ask((machine, turn) => machine.Jobs.Change(change with { ExpectedVersion = version, Principal = principal }, turn));
         Pass(0.01);
         return result;
     }
@@ -96,7 +100,8 @@ internal sealed class QueueWorld
         errors.ThrowIfAny();
         var version = Cluster.Machine.Services.Parts.Table.Find(service.Id)?.Definition.Version;
         var edit = new ServiceEdit { Id = service.Id, Definition = service, ExpectedVersion = version };
-        var result = Cluster.Ask((machine, _) => machine.Services.Requests.Change(new() { Edits = [edit], Force = true, Principal = principal }));
+        var result =
+            Cluster.Ask((machine, _) => machine.Services.Requests.Change(new() { Edits = [edit], Force = true, Principal = principal }));
         Pass(8);
         return result;
     }

@@ -153,7 +153,8 @@ public sealed class ServiceDeploymentTests
         _world.Settle(_world.Change(new() { Edits = [new() { Id = "/data/db" }, new() { Id = "/web" }] }));
 
         Assert.Empty(_world.Running);
-        Assert.All(_world.Records.Keys, key => Assert.Equal(ServiceRecords.Deployment.Name, key.Kind));
+        Assert.Equal(
+            [ServiceRecords.Deployment.Name, UsageLedger.Kind.Name], _world.Records.Keys.Select(key => key.Kind).Distinct().Order());
     }
 
     [Fact]
