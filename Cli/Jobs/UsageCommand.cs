@@ -38,5 +38,5 @@ internal static class UsageCommand
         session.Print($"since {usage.Since.UtcDateTime:yyyy-MM-dd} (UTC)\n{table.Render()}", answer.Text);
     }
 
-    private static string Hours(double hours) => hours.ToString(hours is > 0 and < 1 ? "0.0000" : "0.0", CultureInfo.InvariantCulture);
+    private static string Hours(double hours) => hours.ToString("0.0000", CultureInfo.InvariantCulture);
 }

@@ -40,5 +40,12 @@ internal static class WebhookSender
         ("runId", call.Notice.RunId),
         ("failedAt", Time(call.Notice.FailedAt)),
         ("message", call.Notice.Message),
-        ("text", $"Run {call.Notice.RunId} of job {call.JobId} has failed.")).ToJsonString();
+        ("laterFailures", call.Notice.LaterFailures),
+        ("text", TextOf(call))).ToJsonString();
+
+    private static string TextOf(WebhookCall call)
+    {
+        var later = call.Notice.LaterFailures > 0 ? $", and {call.Notice.LaterFailures} more after it" : "";
+        return $"Run {call.Notice.RunId} of job {call.JobId} has failed{later}.";
+    }
 }

@@ -58,7 +58,7 @@ internal static class ServiceWaits
         { State: JobRunState.Unreachable } => $"run {run.Id} waits for the unreachable agent on {run.Host}",
         { State: JobRunState.Running, IsRestored: false, Array: { Waiting: > 0 } counts } =>
             counts.Running >= (job.Definition.Parallelism ?? ArrayRun.MaxActive)
-                ? $"run {run.Id} has {counts.Running} tasks, which is its limit"
+                ? $"run {run.Id} has reached its parallelism of {counts.Running}"
                 : $"the other indices of run {run.Id} wait for their retries",
         _ => null,
     };

@@ -8,4 +8,8 @@ internal sealed record FailureNotice(
     /// <summary>The calls that have failed.</summary>
     [Id(3)]
     public int Attempts { get; init; }
+
+    /// <summary>The runs that failed after this one while no further notice could wait.</summary>
+    [Id(4)]
+    public long LaterFailures { get; init; }
 }

@@ -31,9 +31,10 @@ internal sealed class FailureWebhooks(Func<string, Job?> find, Action<Job, Turn>
 
         foreach (var run in ended.Where(run => run.State == JobRunState.Failed))
         {
-            job = job.Notices.Length < MaxNotices
-                ? job with { Notices = job.Notices.Add(new(run.Id, run.EndedAt!.Value, run.Message)) }
-                : job with { WebhookProblem = $"run {run.Id} was not reported, because {MaxNotices} earlier failures still waited" };
+            var notices = job.Notices is [.., var last] && job.Notices.Length >= MaxNotices
+                ? job.Notices.SetItem(job.Notices.Length - 1, last with { LaterFailures = last.LaterFailures + 1 })
+                : job.Notices.Add(new(run.Id, run.EndedAt!.Value, run.Message));
+            job = job with { Notices = notices };
         }
 
         return job;

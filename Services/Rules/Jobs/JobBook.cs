@@ -25,6 +25,7 @@ internal sealed class JobBook : IWorkload
     private readonly IServiceAccess _access;
     private readonly Recovery _recovery;
     private readonly SharedCapacity _capacity;
+    private readonly RunStorage _storage;
     private readonly JobGraph _graph;
     private readonly Dictionary<string, (TaskStatus Status, DateTimeOffset Since)> _missing = [];
     private readonly HashSet<string> _unreachable = [];
@@ -42,7 +43,8 @@ internal sealed class JobBook : IWorkload
     public JobBook(IStoredRecords records, IServiceAccess access, Recovery recovery, SharedCapacity capacity)
     {
         (_access, _recovery, _capacity) = (access, recovery, capacity);
-        _graph = new(Find, Store, access.DefaultUser);
+        _storage = new(capacity);
+        _graph = new(Find, Store, _storage, access.DefaultUser);
         Webhooks = new(Find, Store);
         foreach (var job in records.All(Kind).Values)
         {
@@ -469,6 +471,8 @@ internal sealed class JobBook : IWorkload
         job = Arrays.Admit(job, turn);
         var changes = RunChanges.Between(former, job, turn.Now);
         job = FailureWebhooks.Note(job, changes.Ended);
+        if (changes is not { Started: [], Ended: [] }) job = _storage.Trim(job);
+
         foreach (var run in Launched(former).ExceptBy(Launched(job).Select(run => run.TaskId), run => run.TaskId))
         {
             Usage?.AddAttempt(former!.Definition, run, turn);
@@ -523,9 +527,10 @@ internal sealed class JobBook : IWorkload
             _jobOfTask[run.TaskId!] = id;
         }
 
-        if (!ReferenceEquals(job.Definition, _jobs.GetValueOrDefault(id)?.Definition))
+        var former = Find(id);
+        if (!ReferenceEquals(job.Definition, former?.Definition) || RunStorage.Counts(job) || RunStorage.Counts(former))
         {
-            _capacity.Set(Holding.KeyOfJob(id), Holding.Of(job.Definition));
+            _capacity.Set(Holding.KeyOfJob(id), RunStorage.HoldingsOf(job));
         }
 
         DateTimeOffset? wake = null;

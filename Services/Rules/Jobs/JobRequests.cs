@@ -4,6 +4,7 @@ namespace MesosOrleans.Services.Jobs;
 internal sealed class JobRequests(JobBook book, JobGraph graph, IServiceAccess access, SharedCapacity capacity)
 {
     private readonly RunRequests _runs = new(book.Find, graph, book.Arrays);
+    private readonly RunStorage _storage = new(capacity);
 
     /// <summary>Checks the jobs that come with a change of services, which may be the ones that they use and mount.</summary>
     public ServiceResult? Refusal(ServiceChange beside, Turn turn)
@@ -17,7 +18,7 @@ internal sealed class JobRequests(JobBook book, JobGraph graph, IServiceAccess a
             if (error is not null) return Refusals.Invalid("/jobs", error);
             if (result.Job is not { } job) return Refusals.Of(result.Refusal!.Value, result.Message!) with { Path = "/jobs" };
 
-            if (!ReferenceEquals(job, book.Find(change.Id))) holdings.Add((Holding.KeyOfJob(change.Id), Holding.Of(job.Definition)));
+            if (!ReferenceEquals(job, book.Find(change.Id))) holdings.Add((Holding.KeyOfJob(change.Id), RunStorage.HoldingsOf(job)));
         }
 
         return holdings.Count > 1 && capacity.Refusal(beside.Principal, holdings) is { } full ? Refusals.Invalid("/jobs", full) : null;
@@ -53,7 +54,7 @@ internal sealed class JobRequests(JobBook book, JobGraph graph, IServiceAccess a
                 JobResult.Refused(ServiceRefusal.Locked, $"Job '{change.Id}' is being removed: wait until its runs have ended"),
             _ when starts && job!.Definition.IsRecovered => JobResult.Refused(ServiceRefusal.Locked, RecoveredDefinitions.Advice),
             JobAction.Put => Put(job, change.Definition! with { Principal = change.Principal }, turn.Now, beside),
-            JobAction.StartRun => _runs.Start(job!, change, turn.Now),
+            JobAction.StartRun => Start(job!, change, turn.Now),
             JobAction.RetryRun => _runs.Retry(job!, change),
             JobAction.AddLines => book.Arrays.Lines.Add(job!.Definition, change.Lines, turn) is { } error
                 ? JobResult.Refused(ServiceRefusal.Invalid, error)
@@ -86,9 +87,18 @@ internal sealed class JobRequests(JobBook book, JobGraph graph, IServiceAccess a
         }
 
         var isSame = job is not null && DefinitionComparer.HasSameConfig(job.Definition with { Enabled = next.Enabled }, next);
-        return isSame && job!.Failure is null && job.Definition.Enabled == next.Enabled ? new(job)
-            : !isSame && capacity.Refusal(next.Principal, [(Holding.KeyOfJob(next.Id), Holding.Of(next))]) is { } full
-                ? JobResult.Refused(ServiceRefusal.Invalid, full)
-                : new(JobRules.Put(job, next, now));
+        if (isSame && job!.Failure is null && job.Definition.Enabled == next.Enabled) return new(job);
+
+        var changed = JobRules.Put(job, next, now);
+        return !isSame && _storage.Refusal(changed) is { } full ? JobResult.Refused(ServiceRefusal.Invalid, full) : new(changed);
+    }
+
+    /// <summary>The history gives way to a new run.</summary>
+    private JobResult Start(Job job, JobChange change, DateTimeOffset now)
+    {
+        var result = _runs.Start(job, change, now);
+        if (result.Job is not { } started || change is { Variables: [], After: [] }) return result;
+
+        return _storage.Refusal(_storage.Trim(started)) is { } full ? JobResult.Refused(ServiceRefusal.Invalid, full) : result;
     }
 }

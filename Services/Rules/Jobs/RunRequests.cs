@@ -56,6 +56,12 @@ internal sealed class RunRequests(Func<string, Job?> find, JobGraph graph, Array
         var name = $"Run {run.Id} of job '{change.Id}'";
         if (run.EndedAt is null) return JobResult.Refused(ServiceRefusal.Locked, $"{name} is still active: wait for it or stop it");
         if (run.State == JobRunState.Succeeded) return JobResult.Refused(ServiceRefusal.Locked, $"{name} has succeeded: nothing failed");
+        if (run is { IsRestored: true, AwaitsParents: true })
+        {
+            return JobResult.Refused(
+                ServiceRefusal.Locked, $"{name} waited for its parents in the restored backup: start a new one once they have succeeded");
+        }
+
         if (run.State is not (JobRunState.Failed or JobRunState.Stopped) || run.AwaitsParents)
         {
             return JobResult.Refused(ServiceRefusal.Locked, $"{name} never began: retry the run that it waited for, or start a new one");

@@ -6,6 +6,9 @@ namespace MesosOrleans.Services;
 /// <summary>A copy, a run or another framework's task, as something that takes room on an agent.</summary>
 internal sealed record Occupant(string TaskId, Resources Resources, DateTimeOffset StartedAt)
 {
+    /// <summary>A hold lasts as long as the limits in its way, so a longer one would let a tiny task keep a machine idle.</summary>
+    private const double MaxAwaitedLimitSeconds = 24 * 3600;
+
     /// <summary>The key of its service or job. Null for a task that the queue does not manage.</summary>
     public string? Key { get; init; }
 
@@ -54,6 +57,6 @@ internal sealed record Occupant(string TaskId, Resources Resources, DateTimeOffs
         IsPreemptible = job.IsPreemptible && !run.IsRestored,
         IsLeaving = run.State == JobRunState.Stopping || run.Interrupted,
         IsFinite = true,
-        EndsBy = QueueRank.EndOf(job, run.LaunchedAt.Value),
+        EndsBy = job.TimeLimitSeconds <= MaxAwaitedLimitSeconds ? QueueRank.EndOf(job, run.LaunchedAt.Value) : null,
     };
 }

@@ -48,7 +48,7 @@ internal sealed class QueueContext(ServiceTable table, AgentDirectory agents, Co
         if (!work.MayPreempt || !occupant.IsPreemptible || occupant.Priority >= work.Rank.Priority) return false;
 
         // Invariant 12: without an operator's grant, nobody gains a way to stop work that they could not stop anyway.
-        return access.Owns(work.Work.Principal, occupant.Work!.Task) || Grants.PreemptsOtherTeams(work.Work.Task.Role);
+        return CouldStop(work.Work, occupant.Work!) || Grants.PreemptsOtherTeams(work.Work.Task.Role);
     }
 
     public void Preempt(Occupant victim, QueuedWork work)
@@ -74,6 +74,15 @@ internal sealed class QueueContext(ServiceTable table, AgentDirectory agents, Co
     }
 
     public bool Shows(string? principal, QueuedWork work) => access.Shows(principal, work.Work.Task);
+
+    /// <summary>An operator who pauses or scales a team's work becomes its author, but must lend the team no rights.</summary>
+    private bool CouldStop(Work work, Work victim)
+    {
+        if (!access.Owns(work.Principal, victim.Task)) return false;
+
+        var isOperator = access.Owns(work.Principal, null);
+        return !isOperator || access.Owns(null, victim.Task) || (work.HasSameRole(victim) && work.HasSameUser(victim, access.DefaultUser));
+    }
 
     private string ReasonOf(Occupant victim, QueuedWork work)
     {

@@ -26,7 +26,8 @@ internal sealed class QueueGrants(IStoredRecords stored, IServiceAccess access)
         {
             if (priority <= MaxPriority(work.Task.Role, _grants.Values) && priority > MaxPriority(work.Task.Role, after))
             {
-                return Refusals.Of(ServiceRefusal.Exists, $"{work.Id[1..]} has priority {priority} under this grant. Lower that first.");
+                return Refusals.Of(ServiceRefusal.Exists, $"{work.Id[1..]} has priority {priority} under this grant. Lower that first, or "
+                    + $"withdraw only the other rights: mesos queue allow '{role}' --preempt_other_teams=false --webhook_hosts=");
             }
         }
 

@@ -21,6 +21,7 @@ public sealed partial class MarathonRouteTableTests
                 "deployment" => "(deployments|queue)",
                 "authority" => "ca",
                 "volume" => "volume-operations",
+                "queue" => "queue-grants",
                 _ => resource + "s",
             }
             select $"^{method} /v2/{root}(/JOB)?{path}$").ToList();

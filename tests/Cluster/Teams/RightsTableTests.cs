@@ -57,7 +57,7 @@ public sealed partial class RightsTableTests : IAsyncDisposable
         await shop.Deploy("PUT apps/orders/db", "{'cmd':'echo classified; exec sleep 1000'}");
         var stuck = await shop.Begin("PUT apps/orders/big", TeamCluster.Work("shop", "'disk':1e6"), 201);
         await shop.Expect(201, "POST pods", SampleRequests.Pod("orders/pod"));
-        await shop.Expect(201, "PUT jobs/orders", TeamCluster.Work("shop", "'disk':1e6,'cron':'0 0 29 2 *'"));
+        await shop.Expect(201, "PUT jobs/orders", TeamCluster.Work("shop", "'disk':1e6,'cron':'0 0 29 2 *','array':'1-2'"));
         await shop.Expect(201, "POST jobs/orders/runs");
         await shop.Expect(200, "PUT secrets/orders?role=shop", "{'value':'AQID'}");
         var reserved = (await _teams.Cluster.Get("/master/reservations"))["reservations"]!.AsArray();

@@ -64,6 +64,7 @@ internal sealed class SampleRequests(Dictionary<string, string> names)
         "LIST_FILES" => $"{{'path':'{Sandbox}'}}",
         "READ_FILE" => $"{{'path':'{Sandbox}/stdout','offset':0}}",
         "POST /master/shutdown" or "POST /master/teardown" => "frameworkId=FRAMEWORK",
+        "POST /v2/jobs/JOB/runs/lines" => "{'lines':[{'number':1,'text':'true'}]}",
         "TEARDOWN" => "{'framework_id':{'value':'FRAMEWORK'}}",
         "POST /registrar(1)/replicas" => "change=remove&replica=127.0.0.1:1/none",
         "PUT /master/weights" => "[{'role':'ROLE','weight':2}]",

@@ -112,7 +112,7 @@ internal static class DefinitionTargets
     private const string Chronos = """
         {"name": "Report", "command": "report", "schedule": "R/2020-01-01T02:30:00+01:00/PT6H", "epsilon": "PT30M", "cpus": 0.5,
          "environmentVariables": [{"name": "A", "value": "b"}], "constraints": [["rack", "EQUALS", "r1"]], "fetch": [{"uri": "http://a/b"}],
-         "parents": [], "shell": false, "arguments": ["-v"], "container": {"image": "tool", "network": "BRIDGE", "volumes": []}}
+         "parents": [], "shell": true, "arguments": ["-v"], "container": {"image": "tool", "network": "BRIDGE", "volumes": []}}
         """;
 
     private const string Metronome = """

@@ -60,6 +60,9 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
     /// <summary>Without surveys, the queue places no hold.</summary>
     public bool AnswersSurveys { get; set; } = true;
 
+    /// <summary>The principal that may change all work. Null stands for a cluster without logins.</summary>
+    public string? Operator { get; set; }
+
     public Action<TaskInfo> Launched { get; set; } = _ => { };
 
     public Action<TaskInfo> Ended { get; set; } = _ => { };
@@ -71,7 +74,7 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
 
     /// <summary>A principal may run only the role of its own name. No principal stands for an operator.</summary>
     public string? Refusal(string? principal, TaskTemplate task, bool hasVolumes) =>
-        principal is null || task.Role == principal ? null : "Not authorized";
+        principal == Operator || task.Role == principal ? null : "Not authorized";
 
     public bool Shows(string? principal, TaskTemplate task) => Refusal(principal, task, hasVolumes: false) is null;
 

@@ -81,10 +81,10 @@ public sealed class HoldTests
         Assert.Equal("small#1 web#0 web#1", world.Running);
     }
 
-    [Fact]
-    public void A_task_that_never_ends_cannot_keep_room_idle_for_good()
+    [Theory, InlineData(""), InlineData("'timeLimitSeconds': 30000000")]
+    public void A_task_that_never_ends_cannot_keep_room_idle_for_good(string fields)
     {
-        var world = Busy("");
+        var world = Busy(fields);
         world.End("small#1.1");
 
         world.Pass(601);

@@ -178,6 +178,20 @@ public sealed class PreemptionTests
         Assert.Contains("for another team's work", world.Cluster.Kills.Values.Single(), StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("ads", "low#1"), InlineData("shop", "urgent#1")]
+    public void An_operator_who_changes_a_teams_work_lends_it_no_rights(string victimsRole, string running)
+    {
+        var world = new QueueWorld(1);
+        world.Run("low", $"{Low}, 'role': '{victimsRole}'", victimsRole);
+        world.Cluster.Operator = "ops";
+
+        world.Put("urgent", "'role': 'shop'", "ops");
+        world.Do(new(JobAction.StartRun, "urgent"), "shop");
+        world.Pass(30);
+
+        Assert.Equal(running, world.Running);
+    }
+
     [Fact]
     public void Nothing_is_killed_for_a_role_at_its_limit()
     {

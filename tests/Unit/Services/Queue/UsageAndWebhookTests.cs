@@ -67,6 +67,26 @@ public sealed class UsageAndWebhookTests
     }
 
     [Fact]
+    public void A_burst_of_failures_is_reported_whole()
+    {
+        _world.Grant("*", new("*", 0, false, ["hooks.example.com"]));
+        _world.Put("job", Hook);
+        for (var run = 1; run <= 30; run++)
+        {
+            _world.Start("job");
+            _world.Fail($"job#{run}");
+        }
+
+        while (!_world.Job("job").Notices.IsEmpty)
+        {
+            Answer(null);
+            _world.Pass(1);
+        }
+
+        Assert.Equal(30, _world.Cluster.WebhookCalls.Sum(call => 1 + call.Notice.LaterFailures));
+    }
+
+    [Fact]
     public void A_revoked_host_is_not_called()
     {
         _world.Grant("*", new("*", 0, false, ["hooks.example.com"]));
