@@ -19,7 +19,8 @@ internal sealed class PeerPreemption(PeerKind kind, HttpClient http)
 
     private readonly string _folder = Directory.CreateDirectory("starts").FullName;
 
-    private string VictimCommand => $"trap '' TERM; touch {_folder}/victim-$$; exec sleep 999";
+    /// <summary>Nomad stops a task with SIGINT.</summary>
+    private string VictimCommand => $"trap '' TERM INT; touch {_folder}/victim-$$; exec sleep 999";
 
     /// <summary>The median of three urgent services, each of which takes one more victim.</summary>
     public async Task<double> Measure()

@@ -26,7 +26,7 @@ internal static class ArraysBench
     /// <summary>Room for 100 tasks at once.</summary>
     private static readonly Resources Agent = Resources.Parse("cpus:10;mem:100000;disk:100000");
 
-    private static readonly PeerProgram Mesos = new(Path.ChangeExtension(TestProgram.PathOf("Cli"), null));
+    private static PeerProgram Mesos => new(Path.ChangeExtension(TestProgram.PathOf("Cli"), null));
 
     public static async Task<JsonObject> Run(FlagValues flags, CancellationToken cancel)
     {

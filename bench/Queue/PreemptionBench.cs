@@ -5,7 +5,7 @@ using MesosOrleans.Tests.Support;
 
 namespace MesosOrleans.Bench.Queue;
 
-/// <summary>Times the start of an urgent service on a full cluster, in turns with Nomad. The victims ignore SIGTERM.</summary>
+/// <summary>Times the start of an urgent service on a full cluster, in turns with Nomad. The victims use all their grace.</summary>
 internal static class PreemptionBench
 {
     private static readonly Flag<int> Runs = Flag.Integer("runs", 3, "Number of turns for each side.", min: 1).FromCommandLineOnly();
@@ -35,8 +35,7 @@ internal static class PreemptionBench
             ["grace_s"] = PeerPreemption.GraceSeconds,
             ["ours_s"] = Math.Round(PeersReport.Median(ours), 3),
             ["nomad_s"] = Math.Round(PeersReport.Median(theirs), 3),
-            ["beyond_grace_to_nomad"] = Math.Round(ourDelay / PeersReport.Median(theirs), 2),
-            ["beyond_grace_to_nomad_beyond_grace"] = Math.Round(ourDelay / theirDelay, 2),
+            ["beyond_grace_to_nomad"] = Math.Round(ourDelay / theirDelay, 2),
         };
     }
 }
