@@ -3,6 +3,8 @@ namespace MesosOrleans.Cli.Commands;
 /// <summary>Leads the words of other tools to our commands. They are in no list, so each thing has one name in the help.</summary>
 internal static class Aliases
 {
+    private static readonly string[] LogsFlags = ["f", "follow", "p", "previous", "n", "tail", "since"];
+
     public static string[] Resolve(string[] args) => args switch
     {
         ["deploy" or "apply" or "up", .. var rest] => ["service", "run", .. rest],
@@ -18,6 +20,6 @@ internal static class Aliases
 
     /// <summary>Only <c>mesos logs</c> follows an output, cuts it, or takes the name of a task.</summary>
     private static bool IsForLogs(string word) => word.StartsWith('-')
-        ? word.TrimStart('-').Split('=')[0] is "f" or "follow" or "p" or "previous" or "n" or "tail" or "since"
+        ? LogsFlags.Contains(word.TrimStart('-').Split('=')[0])
         : word.Contains('#');
 }

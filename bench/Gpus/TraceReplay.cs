@@ -57,6 +57,8 @@ internal sealed class TraceReplay
                 Submit(next);
             }
 
+            // A hold expires in a turn, and the scheduler may not ask for one at this very time.
+            _cluster.Ask((_, _) => true);
             _cluster.Pass(TimeSpan.Zero);
             var pause = NextEvent(next) - _cluster.Now;
             _cluster.Pass(pause < Attention ? pause.Value : Attention);
@@ -67,6 +69,13 @@ internal sealed class TraceReplay
             100 * _usefulGpuSeconds / capacity, 100 * _lostGpuSeconds / capacity, _cluster.Kills.Count, _tasks.Length - _waits.Count,
             WaitsOf(task => task.Template.Gpus >= LargeTask), WaitsOf(task => task.IsUrgent), WaitsOf(task => task.IsSpare));
     }
+
+    private static int PriorityOf(TimedTask task) => task switch
+    {
+        { IsUrgent: true } => UrgentPriority,
+        { IsSpare: true } => SparePriority,
+        _ => 0,
+    };
 
     private static int NumberOf(TaskInfo task) => int.Parse(task.Name.AsSpan(1), provider: null);
 
@@ -87,7 +96,7 @@ internal sealed class TraceReplay
         {
             Id = $"t{number}",
             Task = task.Template with { Cmd = "work" },
-            Priority = !_preempts ? 0 : task.IsUrgent ? UrgentPriority : task.IsSpare ? SparePriority : 0,
+            Priority = _preempts ? PriorityOf(task) : 0,
             IsPreemptible = _preempts && task.IsSpare,
         };
         Change(new(JobAction.Put, job.Id) { Definition = job });

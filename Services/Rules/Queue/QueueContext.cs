@@ -86,7 +86,8 @@ internal sealed class QueueContext(ServiceTable table, AgentDirectory agents, Co
 
     private string ReasonOf(Occupant victim, QueuedWork work)
     {
-        var name = Shows(victim.Work!.Principal, work) ? $"{(work.Rank.IsJob ? "job" : "service")} {work.Name}" : "another team's work";
+        var kind = work.Rank.IsJob ? "job" : "service";
+        var name = Shows(victim.Work!.Principal, work) ? $"{kind} {work.Name}" : "another team's work";
         return $"Preempted for {name}, which has priority {work.Rank.Priority}";
     }
 }

@@ -80,8 +80,12 @@ internal sealed class QueueRequests(WorkQueue queue, ServiceTable table, JobBook
             Since = waiting.Min(run => run.PlannedAt),
         };
 
-        static int WaitingTasks(JobRun run) =>
-            run.Array is { Total: > 0 } counts ? counts.Waiting : run.State == JobRunState.Waiting ? 1 : 0;
+        static int WaitingTasks(JobRun run) => run switch
+        {
+            { Array: { Total: > 0 } counts } => counts.Waiting,
+            { State: JobRunState.Waiting } => 1,
+            _ => 0,
+        };
     }
 
     private QueueEntry EntryOf(QueuedWork work, int index)

@@ -140,6 +140,13 @@ internal sealed class WorkQueue
             .ThenBy(work => work.Key, StringComparer.Ordinal),
     ];
 
+    private static TimeSpan DelayOf(int priority, int? lowestPreemptible)
+    {
+        if (priority > lowestPreemptible) return PreemptDelay;
+
+        return priority > 0 ? HighDelay : HoldDelay;
+    }
+
     private Waiter WaiterOf(string key)
     {
         _waiters.TryAdd(key, new(_now));
@@ -172,7 +179,7 @@ internal sealed class WorkQueue
         {
             var waiter = WaiterOf(work.Key);
             var isUrgent = work.Rank.Priority > 0 || work.Rank.Priority > lowest;
-            var delay = work.Rank.Priority > lowest ? PreemptDelay : isUrgent ? HighDelay : HoldDelay;
+            var delay = DelayOf(work.Rank.Priority, lowest);
             var dueAt = waiter.Since + delay > waiter.NextSearchAt ? waiter.Since + delay : waiter.NextSearchAt;
             if (dueAt > turn.Now) next = dueAt < next ? dueAt : next;
             else if (MaySearch(work, isUrgent)) _searches.Add(new(work.Key, work.Work.Principal, isUrgent));

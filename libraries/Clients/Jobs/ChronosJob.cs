@@ -65,7 +65,8 @@ internal static partial class ChronosJob
 
         var parts = name.ToLowerInvariant().Split('.').Select(part => OtherCharacters().Replace(part, "-").Trim('-'));
         var id = string.Join('.', parts);
-        if (id != name) job.Warn(path, $"becomes '{id}', because a name has only lower-case letters, digits, '-' and '.'");
+        if (id == "") job.Refuse(path, $"is '{name}', but needs a letter from a to z or a digit: rename the job");
+        else if (id != name) job.Warn(path, $"becomes '{id}', because a name has only lower-case letters, digits, '-' and '.'");
 
         return id;
     }

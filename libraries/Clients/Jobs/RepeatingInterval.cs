@@ -40,7 +40,7 @@ internal sealed partial record RepeatingInterval(string? Cron, string? Warning =
         var months = (12 * Number(parts, "years")) + Number(parts, "months");
         var seconds = SecondsOf(parts);
         var clock = hasZone ? start.DateTime : start.UtcDateTime;
-        var cron = (months == 0 ? EverySeconds(seconds, clock) : seconds == 0 ? EveryMonths(months, clock) : null)
+        var cron = Every(months, seconds, clock)
             ?? throw new FormatException(
                 $"has the period {period}, which no cron schedule repeats: use one such as PT15M, PT6H, P1D or P1W");
         var isEarly = (start - now).TotalSeconds > seconds + (months * 28 * Day);
@@ -58,6 +58,13 @@ internal sealed partial record RepeatingInterval(string? Cron, string? Warning =
 
     private static long SecondsOf(Match parts) => (Number(parts, "weeks") * Week) + (Number(parts, "days") * Day)
         + (Number(parts, "hours") * Hour) + (Number(parts, "minutes") * Minute) + Number(parts, "seconds");
+
+    private static string? Every(long months, long seconds, DateTime start)
+    {
+        if (months == 0) return EverySeconds(seconds, start);
+
+        return seconds == 0 ? EveryMonths(months, start) : null;
+    }
 
     private static string? EverySeconds(long period, DateTime start)
     {

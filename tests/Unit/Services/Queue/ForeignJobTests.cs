@@ -78,6 +78,7 @@ public sealed class ForeignJobTests
     [InlineData("{'name': 'a', 'command': 'x', 'schedule': 'R/2020-01-31T00:00:00Z/P1M'}", "the period P1M")]
     [InlineData("{'name': 'a', 'command': 'x', 'schedule': 'R//PT0S'}", "the period PT0S")]
     [InlineData("{'name': 'a', 'command': 'x', 'schedule': 'daily'}", "must be a repeating interval")]
+    [InlineData("{'name': 'отчёт', 'command': 'x'}", "/name: is 'отчёт', but needs a letter")]
     [InlineData("{'name': 'a', 'command': 'x', 'softError': true}", "/softError: is not supported")]
     [InlineData("{'name': 'a', 'command': 'x', 'container': {'image': 'i', 'netwrk': 'HOST'}}", "/container/netwrk: is not a known field")]
     [InlineData("{'id': 'a', 'run': {'cmd': 'x'}, 'schedules': [{'cron': '@daily'}, {'cron': '@hourly'}]}", "/schedules(1): is a second")]
