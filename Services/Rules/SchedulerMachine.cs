@@ -26,6 +26,7 @@ internal sealed class SchedulerMachine
     private readonly SurveyPacing _pacing = new();
     private readonly HashSet<string> _ending = [];
     private AgentFacts? _facts;
+    private AgentFacts? _factsForQueue;
 
     public SchedulerMachine(IStoredRecords stored, IServiceAccess access, SchedulerSettings settings, Turn turn)
     {
@@ -96,6 +97,11 @@ internal sealed class SchedulerMachine
     {
         Array.ForEach(_workloads, workload => workload.Advance(turn));
         Follow(turn);
+
+        // The queue decides after all of the turn's inputs, because a later one may end a demand or use up a budget.
+        if (_factsForQueue is { } facts) Queue.Observe(facts, turn);
+
+        _factsForQueue = null;
         var offers = Session.OffersToMatch(turn).Where(pool => !_recovery.IsUnseen(pool.Offer.SlaveId.Value)).ToList();
         if (offers.Count > 0) Match(offers, turn);
 
@@ -154,11 +160,7 @@ internal sealed class SchedulerMachine
 
         Services.Observe(facts);
         Jobs.Observe(facts, Session.FrameworkId, _settings.AgentTimeout, turn);
-
-        // The queue must not preempt for a demand that this turn's inputs have ended.
-        if (Queue.NeedsSurvey) Services.Advance(turn);
-
-        Queue.Observe(facts, turn);
+        _factsForQueue = facts;
     }
 
     /// <summary>The launch round of the services lets the jobs of higher priorities go first, so only the others are left here.</summary>

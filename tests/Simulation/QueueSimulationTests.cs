@@ -55,6 +55,10 @@ public sealed class QueueSimulationTests
     [Fact]
     public void The_queue_keeps_its_rules() => Search(1, 200);
 
+    /// <summary>A dying victim still counts against a limit, and a copy crashes in the turn that would preempt its sibling.</summary>
+    [Theory, InlineData(292), InlineData(531)]
+    public void No_victim_is_taken_on_outdated_facts(int seed) => Search(seed, 1);
+
     [Fact, Trait("Category", "Long")]
     public void The_queue_keeps_its_rules_under_more_seeds() => Search(201, 2_000);
 

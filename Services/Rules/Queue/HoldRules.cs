@@ -48,7 +48,13 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         var isInForce = round.Facts.Holds.GetValueOrDefault(hold.AgentId).Contains(record.Total) && hold.CreatedAt <= round.Facts.AskedAt;
         holds.Put(hold, record, turn);
         Follow(hold, plan, turn.Now);
-        if (plan.Victims is [_, ..] && isInForce && !round.Search.IsOfferedToOthers(agent, record)) Preempt(hold, work, plan, turn.Now);
+
+        // A survey reads agents and quota at different moments, so a dying victim can be missing from one and still count in the other.
+        var isSettling = hold.Dying.Count > 0;
+        var mayKill = isInForce && !round.Search.IsOfferedToOthers(agent, record);
+        hold.Dying.IntersectWith(agent.Tasks.Select(task => task.TaskId.Value));
+        if (isSettling) hold.IdleSince = null;
+        else if (plan.Victims is [_, ..] && mayKill) Preempt(hold, work, plan, turn.Now);
         else if (plan.Victims is [_, ..] || plan.IsFreeNow) EndIfIdle(hold, turn);
         else hold.IdleSince = null;
     }
@@ -130,6 +136,7 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         foreach (var victim in plan.Victims)
         {
             context.Preempt(victim, work);
+            hold.Dying.Add(victim.TaskId);
             Prolong(hold, now + QueueRank.GraceOf(victim.Work!.Task) + Slack);
         }
     }

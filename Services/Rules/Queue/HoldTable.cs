@@ -21,6 +21,9 @@ internal sealed class HoldState(string agentId, AgentHold record, DateTimeOffset
 
     /// <summary>How many tasks must end by themselves first.</summary>
     public int Awaited { get; set; }
+
+    /// <summary>The victims that were killed, until a survey no longer shows them.</summary>
+    public HashSet<string> Dying { get; } = [];
 }
 
 /// <summary>The holds, of which each agent has at most one. A change through this class is written in the current turn.</summary>
