@@ -9,9 +9,10 @@ internal sealed class CompletedTasks(EndLog log, Func<int> limit, Func<bool> isS
     private readonly Dictionary<TaskId, TaskSummary> _tasks = [];
     private readonly Dictionary<TaskId, Guid> _ends = [];
     private readonly HashSet<(TaskId Task, Guid End)> _knownEnds = [];
-    private readonly Queue<(TaskId Task, Guid End)> _endOrder = new();
+    private readonly SharedHistory<(TaskId Task, Guid End)> _endOrder = new();
 
-    public IEnumerable<TaskSummary> InOrder => _endOrder.Where(IsNewestEnd).Select(end => Find(end.Task)).OfType<TaskSummary>();
+    public IEnumerable<TaskSummary> InOrder =>
+        _endOrder.InOrder.Where(IsNewestEnd).Select(end => Find(end.Task)).OfType<TaskSummary>();
 
     public TaskSummary? Find(TaskId task) => _tasks.GetValueOrDefault(task);
 
@@ -58,12 +59,12 @@ internal sealed class CompletedTasks(EndLog log, Func<int> limit, Func<bool> isS
 
         if (_knownEnds.Add((task, end)))
         {
-            _endOrder.Enqueue((task, end));
+            _endOrder.Add((task, end), Find(task));
         }
 
         while (_endOrder.Count > limit())
         {
-            var oldest = isShared() ? SharedHistory.Evict(_endOrder, one => _tasks.GetValueOrDefault(one.Task)) : _endOrder.Dequeue();
+            var oldest = isShared() ? _endOrder.RemoveOfLargestTeam() : _endOrder.RemoveOldest();
             _knownEnds.Remove(oldest);
             if (IsNewestEnd(oldest))
             {

@@ -81,11 +81,17 @@ public sealed class SharingTests
     [Fact]
     public void A_busy_team_pushes_only_its_own_ended_tasks_out()
     {
-        var ends = new Queue<string>(["a", "b/1", "c", "b/2"]);
+        var ends = new SharedHistory<string>();
         var task = TaskSummary.Of(new("f"), new() { Name = "", TaskId = new("t"), SlaveId = new("s"), Resources = default });
+        foreach (var role in (string[])["a", "b/1", "c", "b/2"]) ends.Add(role, task with { Role = role });
 
-        Assert.Equal("b/1", SharedHistory.Evict(ends, role => task with { Role = role }));
-        Assert.Equal(["a", "c", "b/2"], ends);
+        Assert.Equal("b/1", ends.RemoveOfLargestTeam());
+        Assert.Equal(["a", "c", "b/2"], ends.InOrder);
+        Assert.Equal("a", ends.RemoveOfLargestTeam());
+
+        ends.Add("b/3", task with { Role = "b/3" });
+        Assert.Equal("b/2", ends.RemoveOfLargestTeam());
+        Assert.Equal(["c", "b/3"], ends.InOrder);
     }
 
     [Fact]
