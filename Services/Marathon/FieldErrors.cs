@@ -15,8 +15,8 @@ internal sealed class FieldErrors
         if (_errors.Count < MaxErrors && !_errors.Exists(known => known.Path == path)) _errors.Add((path, error));
     }
 
-    public void ThrowIfAny()
+    public void ThrowIfAny(int status = 422)
     {
-        if (_errors.Count > 0) throw MarathonException.Invalid(_errors);
+        if (_errors.Count > 0) throw MarathonException.Invalid(status, _errors);
     }
 }

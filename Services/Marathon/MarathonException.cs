@@ -12,10 +12,13 @@ internal sealed class MarathonException(int status, string message) : ApiExcepti
 
     public ErrorAnswer Body => new(Message, Details, Deployments);
 
-    public static MarathonException Invalid(params IEnumerable<(string Path, string Error)> errors) => new(422, "Object is not valid")
+    public static MarathonException Invalid(params IEnumerable<(string Path, string Error)> errors) => Invalid(422, errors);
+
+    public static MarathonException Invalid(int status, IEnumerable<(string Path, string Error)> errors)
     {
-        Details = [.. errors.GroupBy(one => one.Path, one => one.Error).Select(path => new ErrorDetail(path.Key, [.. path]))],
-    };
+        var details = errors.GroupBy(one => one.Path, one => one.Error).Select(path => new ErrorDetail(path.Key, [.. path]));
+        return new(status, "Object is not valid") { Details = [.. details] };
+    }
 
     public static MarathonException Of(ServiceResult result) => (result.Refusal, result.Message ?? "") switch
     {

@@ -25,7 +25,9 @@ internal static class RunJson
         var fields = new JsonFields(body ?? new JsonObject(), "", errors);
         var change = new JobChange(JobAction.StartRun, jobId) { Variables = ReadVariables(fields), After = ReadParents(fields, jobId) };
         fields.RefuseUnknown();
-        errors.ThrowIfAny();
+
+        // Programs written for earlier releases expect 400 for a body that this route does not take.
+        errors.ThrowIfAny(status: 400);
         return change;
     }
 

@@ -180,6 +180,7 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         await ada.With("Origin", "http://other.example").Expect(403, "POST jobs", Body);
         await ada.Expect(201, "POST jobs", Body);
         await ada.Expect(409, "POST jobs", Body);
+        await ada.Expect(400, "POST jobs/nightly/runs", "{'args':['x']}");
         await ada.Expect(201, "POST jobs/nightly/runs");
         await bob.Expect(403, "PUT jobs/nightly", "{'cmd':'x'}");
         string[] requests = ["DELETE jobs/nightly", "POST jobs/nightly/resume", "POST jobs/nightly/runs", "DELETE jobs/nightly/runs/1"];
