@@ -4,7 +4,7 @@ namespace MesosOrleans.Services;
 internal sealed class SurveyPacing
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1), ShortPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan PausePerAgent = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan HurriedPause = TimeSpan.FromMilliseconds(2), PausePerAgent = TimeSpan.FromMilliseconds(1);
 
     private (bool ListsAll, bool ReadsQuota) _last;
     private DateTimeOffset? _restedAt = DateTimeOffset.MinValue;
@@ -12,8 +12,13 @@ internal sealed class SurveyPacing
     public DateTimeOffset AskedAt { get; private set; }
 
     /// <summary>Null while a survey is under way.</summary>
-    public DateTimeOffset? DueAt(bool listsAll, bool readsQuota, bool isHurried = false) =>
-        _restedAt + (isHurried || (listsAll && !_last.ListsAll) || (readsQuota && !_last.ReadsQuota) ? ShortPause : Pause);
+    public DateTimeOffset? DueAt(bool listsAll, bool readsQuota, bool isHurried = false)
+    {
+        if (isHurried) return _restedAt + HurriedPause;
+
+        var asksMore = (listsAll && !_last.ListsAll) || (readsQuota && !_last.ReadsQuota);
+        return _restedAt + (asksMore ? ShortPause : Pause);
+    }
 
     public AgentQuery Begin(AgentQuery query, DateTimeOffset now)
     {

@@ -14,7 +14,7 @@ internal sealed class WorkQueue
     private const int MaxWorksPerSurvey = 8, AgentsPerKind = 8;
 
     /// <summary>How long work waits for an ordinary offer: with a possible victim, with a high priority, and otherwise.</summary>
-    private static readonly TimeSpan PreemptDelay = TimeSpan.FromMilliseconds(50), HighDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PreemptDelay = TimeSpan.FromMilliseconds(10), HighDelay = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan HoldDelay = TimeSpan.FromSeconds(5);
 
@@ -23,6 +23,7 @@ internal sealed class WorkQueue
 
     private static readonly TimeSpan UrgentSearchPause = TimeSpan.FromSeconds(2), SearchPause = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(1), LookTimePerWork = TimeSpan.FromMicroseconds(100);
+    private static readonly TimeSpan ShortLookPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan AgentListLifetime = TimeSpan.FromSeconds(10);
 
     private readonly QueueContext _context;
@@ -185,7 +186,7 @@ internal sealed class WorkQueue
             else if (MaySearch(work, isUrgent)) _searches.Add(new(work.Key, work.Work.Principal, isUrgent));
         }
 
-        var earliest = turn.Now + PreemptDelay + (LookTimePerWork * waiting.Count);
+        var earliest = turn.Now + ShortLookPause + (LookTimePerWork * waiting.Count);
         _lookAt = next > earliest ? next : earliest;
         ChooseAgents(turn);
     }
