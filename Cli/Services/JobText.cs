@@ -77,9 +77,10 @@ internal static class JobText
         yield return $"{(job.Enabled ? "next" : "next, once resumed")}: {string.Join(", ", preview.Next.Select(time => Time(time)))}";
     }
 
+    /// <summary>The message of a failed array has its counts.</summary>
     private static string? Detail(RunAnswer run) => Join(
         "; ", run.WaitsFor is { } parents ? $"waits for {parents}" : null,
-        run.Array is { } counts ? Counts(counts, run.EndedAt is not null) : null,
+        run is { Array: { } counts, State: not "failed" } ? Counts(counts, run.EndedAt is not null) : null,
         run.Preemptions is { } times ? $"preemptions: {times}" : null, run.Message);
 
     private static string Counts(ArrayAnswer counts, bool hasEnded)
