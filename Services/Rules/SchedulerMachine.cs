@@ -174,7 +174,7 @@ internal sealed class SchedulerMachine
         }
 
         // A drained agent offers only for the sake of its volumes. Services know of drains, and jobs do not.
-        Jobs.Offer(offers.FindAll(pool => !Services.IsDrained(pool.Offer)), abovePriority: int.MinValue, turn);
+        Jobs.Matcher.Offer(offers.FindAll(pool => !Services.IsDrained(pool.Offer)), abovePriority: int.MinValue, turn);
         Jobs.Advance(turn);
         offers.ForEach(offer => Queue.NoteLaunches(offer, turn));
     }

@@ -22,7 +22,6 @@ internal sealed class JobBook : IWorkload
     /// <summary>How long the scheduler tries to inspect the agent of a missing task before it calls the outcome unknown.</summary>
     private static readonly TimeSpan InspectionTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly IServiceAccess _access;
     private readonly Recovery _recovery;
     private readonly SharedCapacity _capacity;
     private readonly RunStorage _storage;
@@ -42,7 +41,8 @@ internal sealed class JobBook : IWorkload
 
     public JobBook(IStoredRecords records, IServiceAccess access, Recovery recovery, SharedCapacity capacity)
     {
-        (_access, _recovery, _capacity) = (access, recovery, capacity);
+        _recovery = recovery;
+        _capacity = capacity;
         _storage = new(capacity);
         _graph = new(Find, Store, _storage, access.DefaultUser);
         Webhooks = new(Find, Store);
@@ -53,6 +53,7 @@ internal sealed class JobBook : IWorkload
 
         Arrays = new(records, capacity, Find);
         Requests = new(this, _graph, access, capacity);
+        Matcher = new(this, access, recovery);
         _unconfirmed = [.. _jobOfTask.Keys, .. Arrays.TaskIds];
     }
 
@@ -68,6 +69,8 @@ internal sealed class JobBook : IWorkload
 
     public JobRequests Requests { get; }
 
+    public JobMatcher Matcher { get; }
+
     public FailureWebhooks Webhooks { get; }
 
     public IEnumerable<JobDefinition> Definitions => _jobs.Values.Where(job => !job.Deleting).Select(job => job.Definition);
@@ -75,9 +78,13 @@ internal sealed class JobBook : IWorkload
     public IEnumerable<string> Roles =>
         _jobs.Values.Select(job => job.Definition.Task.Role).Concat(Arrays.Open.Select(array => array.Record.Task.Role));
 
-    public IEnumerable<string> WantedRoles => Launches().Select(launch => launch.Definition.Task.Role);
+    public IEnumerable<string> WantedRoles => Matcher.WantedRoles;
 
-    public bool HasLaunchable => LaunchableIds().Any();
+    /// <summary>The jobs that have a run to launch, other than an index of an array.</summary>
+    public IReadOnlySet<string> Launchable => _launchable;
+
+    /// <summary>The job of each task that is no index of an array.</summary>
+    public IEnumerable<Job> JobsOfTasks => _jobOfTask.Values.Select(id => _jobs[id]);
 
     public int? LowestPreemptible => _preemptible.Values.Min(priority => (int?)priority);
 
@@ -108,10 +115,19 @@ internal sealed class JobBook : IWorkload
 
     public bool Knows(string task) => FindAttempt(task) is not null;
 
-    public IEnumerable<QueuedWork> Queued(DateTimeOffset now) => Launches().Select(launch => QueuedOf(launch, now));
+    public VolumeHome? HomeOf(JobDefinition job) => Setups?.Volumes.HomeOf(Work.Of(job));
 
-    public QueuedWork? FindQueued(string? id, DateTimeOffset now) =>
-        id is not null && NextLaunch(id) is { } launch ? QueuedOf(launch, now) : null;
+    public void Store(JobAttempt attempt, JobRun changed, Turn turn)
+    {
+        if (attempt.Array is { } array) Arrays.Store(array, changed, turn);
+        else Store(JobRules.WithRun(_jobs[attempt.Definition.Id], changed), turn);
+    }
+
+    public void Store(Job job, Turn turn)
+    {
+        var (stored, changes) = Write(job, turn);
+        _graph.Propagate(stored, changes, turn);
+    }
 
     /// <summary>The change must have passed <see cref="JobRequests.Refusal"/> in this turn.</summary>
     public void Put(ServiceChange beside, Turn turn)
@@ -258,26 +274,7 @@ internal sealed class JobBook : IWorkload
         return true;
     }
 
-    public void Offer(OfferPool offer, Turn turn) => Offer([offer], int.MinValue, turn);
-
-    /// <summary>
-    /// Gives the offers to the jobs above a priority. Among equals, the principals take turns task by task, and the principal and the job
-    /// with the fewest tasks come first, so that a large array does not keep the room that its own indices free.
-    /// </summary>
-    public void Offer(IEnumerable<OfferPool> offers, int abovePriority, Turn turn)
-    {
-        var ids = LaunchableIds().Where(id => _jobs[id].Definition.Priority > abovePriority).ToList();
-        if (ids is [] || _recovery.ExclusiveHold is not null) return;
-
-        var levels = ids.GroupBy(id => _jobs[id].Definition.Priority).OrderByDescending(level => level.Key).ToList();
-        foreach (var level in levels)
-        {
-            foreach (var offer in offers)
-            {
-                Fill(offer, level, turn);
-            }
-        }
-    }
+    public void Offer(OfferPool offer, Turn turn) => Matcher.Offer([offer], int.MinValue, turn);
 
     public void Advance(Turn turn)
     {
@@ -333,94 +330,12 @@ internal sealed class JobBook : IWorkload
         ? run with { Array = array.Counts with { NeedsRoom = array.Launchable > 0 } }
         : run;
 
-    private VolumeHome? HomeOf(JobDefinition job) => Setups?.Volumes.HomeOf(Work.Of(job));
-
     private JobAttempt? FindAttempt(string task)
     {
         if (Arrays.FindTask(task) is var (array, index)) return new(array.Definition, index, array);
         if (!_jobOfTask.TryGetValue(task, out var id)) return null;
 
         return new(_jobs[id].Definition, Launched(_jobs[id]).First(run => run.TaskId == task), null);
-    }
-
-    private IEnumerable<string> LaunchableIds() =>
-        _launchable.Union(Arrays.Open.Where(MayLaunch).Select(array => array.Record.JobId));
-
-    private IEnumerable<JobLaunch> Launches() => LaunchableIds().Select(id => NextLaunch(id)!);
-
-    private bool MayLaunch(ArrayRun array) =>
-        array.Launchable > 0 && _jobs[array.Record.JobId] is { Failure: null } job && JobRules.MayLaunch(job, array.Parent);
-
-    private JobLaunch? NextLaunch(string id)
-    {
-        if (Find(id) is not { } job) return null;
-        if (_launchable.Contains(id)) return new(job.Definition, JobRules.NextToLaunch(job)!, job.Active, HomeOf(job.Definition));
-        if (Arrays.Of(id).Where(MayLaunch).MinBy(array => array.Record.RunId) is not { } oldest) return null;
-
-        var index = oldest.Next();
-        var line = Arrays.Lines.Find(id, index.Index!.Value);
-        return new(oldest.Definition, index, oldest.Active, HomeOf(oldest.Definition)) { Array = oldest, Line = line };
-    }
-
-    private QueuedWork QueuedOf(JobLaunch launch, DateTimeOffset now)
-    {
-        var job = _jobs[launch.Definition.Id];
-        return QueuedWork.Of(launch, launch.Array?.Launchable ?? job.Active.Count(run => JobRules.IsLaunchable(job, run)), now);
-    }
-
-    private int CountTasks(string id) => Launched(_jobs[id]).Count() + Arrays.Of(id).Sum(array => array.Counts.Running);
-
-    private void Fill(OfferPool offer, IEnumerable<string> ids, Turn turn)
-    {
-        var launches = ids.Select(NextLaunch).OfType<JobLaunch>().Where(launch => offer.IsFor(launch.Definition.Task)).ToList();
-        var ofPrincipal = launches.DistinctBy(launch => launch.Definition.Principal).Count() > 1 ? CountTasksByPrincipal() : [];
-        var order = launches.OrderBy(launch => ofPrincipal.GetValueOrDefault(launch.Definition.Principal ?? ""))
-            .ThenBy(launch => CountTasks(launch.Definition.Id)).ThenBy(launch => launch.Run.PlannedAt);
-        FairQueue<string> waiting = new();
-        foreach (var job in order.Select(launch => launch.Definition))
-        {
-            waiting.Enqueue(job.Principal ?? "", job.Id);
-        }
-
-        while (waiting.Count > 0)
-        {
-            var id = waiting.Dequeue();
-            var principal = _jobs[id].Definition.Principal;
-            var hasLaunched = false;
-            turn.Revive |= !turn.JobLaunches.TryRun(principal, () => hasLaunched = TryLaunch(id, offer, turn));
-            if (hasLaunched) waiting.Enqueue(principal ?? "", id);
-        }
-    }
-
-    private Dictionary<string, int> CountTasksByPrincipal()
-    {
-        var ofRuns = _jobOfTask.Values.Select(id => (_jobs[id].Definition.Principal, Tasks: 1));
-        var ofArrays = Arrays.Open.Select(array => (array.Definition.Principal, Tasks: array.Counts.Running));
-        return ofRuns.Concat(ofArrays).AggregateBy(one => one.Principal ?? "", 0, (sum, one) => sum + one.Tasks).ToDictionary();
-    }
-
-    private bool TryLaunch(string id, OfferPool offer, Turn turn)
-    {
-        if (NextLaunch(id) is not { } launch) return false;
-
-        JobRun? launched = null;
-        if (RuleFailure.Catch(() => launched = JobLauncher.TryLaunch(launch, offer, Setups, _access.DefaultUser, turn.Now)) is { } reason)
-        {
-            Store(_jobs[id] with { Failure = reason }, turn);
-        }
-
-        if (launched is null) return false;
-
-        Store(new JobAttempt(launch.Definition, launch.Run, launch.Array), launched, turn);
-        if (launch.Array is not { } array) return true;
-
-        turn.Bytes += DefinitionSizes.Of(_jobs[id].Definition) + (launch.Line?.Length ?? 0);
-        if (array.Parent.State == JobRunState.Waiting)
-        {
-            Store(JobRules.WithRun(_jobs[id], array.Parent with { State = JobRunState.Running, LaunchedAt = turn.Now }), turn);
-        }
-
-        return true;
     }
 
     private void Advance(ArrayRun array, Turn turn)
@@ -450,18 +365,6 @@ internal sealed class JobBook : IWorkload
         if (changed != attempt.Run) Store(attempt, changed, turn);
 
         return changed;
-    }
-
-    private void Store(JobAttempt attempt, JobRun changed, Turn turn)
-    {
-        if (attempt.Array is { } array) Arrays.Store(array, changed, turn);
-        else Store(JobRules.WithRun(_jobs[attempt.Definition.Id], changed), turn);
-    }
-
-    private void Store(Job job, Turn turn)
-    {
-        var (stored, changes) = Write(job, turn);
-        _graph.Propagate(stored, changes, turn);
     }
 
     private (Job Job, RunChanges Changes) Write(Job job, Turn turn)

@@ -19,7 +19,7 @@ internal sealed class LaunchRound(ServiceTable table, AgentDirectory agents, Rec
         int? priority = null;
         foreach (var shape in shapes)
         {
-            if (priority != shape.Key.Priority) table.Jobs?.Offer(forJobs, abovePriority: shape.Key.Priority, table.Turn);
+            if (priority != shape.Key.Priority) table.Jobs?.Matcher.Offer(forJobs, abovePriority: shape.Key.Priority, table.Turn);
 
             priority = shape.Key.Priority;
             var shortlist = new OfferShortlist(pools);

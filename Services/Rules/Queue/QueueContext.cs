@@ -17,18 +17,19 @@ internal sealed class QueueContext(ServiceTable table, AgentDirectory agents, Co
 
     public AgentDirectory Agents => agents;
 
-    public bool HasWaiting => table.Waiting.Count > 0 || jobs.HasLaunchable;
+    public bool HasWaiting => table.Waiting.Count > 0 || jobs.Matcher.HasLaunchable;
 
     /// <summary>The lowest priority of any preemptible definition. Null if there is none.</summary>
     public int? LowestPreemptible => new[] { table.Preemptible.Min(one => (int?)one.Definition.Priority), jobs.LowestPreemptible }.Min();
 
     public IEnumerable<QueuedWork> Waiting =>
-        table.Waiting.Select(service => QueuedWork.Of(service, agents, table.Now)).OfType<QueuedWork>().Concat(jobs.Queued(table.Now));
+        table.Waiting.Select(service => QueuedWork.Of(service, agents, table.Now)).OfType<QueuedWork>()
+            .Concat(jobs.Matcher.Queued(table.Now));
 
     /// <summary>The work with this key, if it waits.</summary>
     public QueuedWork? Find(string key) => table.Services.TryGetValue(key, out var service)
         ? QueuedWork.Of(service, agents, table.Now)
-        : jobs.FindQueued(Holding.JobOfKey(key), table.Now);
+        : jobs.Matcher.FindQueued(Holding.JobOfKey(key), table.Now);
 
     /// <summary>The scheduler's tasks, by agent ID.</summary>
     public ILookup<string, Occupant> OccupantsOf(Func<string, bool> isWanted)
