@@ -127,12 +127,15 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
         var isOwn = agent.Tasks.ToLookup(task => task.FrameworkId.Value == context.FrameworkId());
         var seen = isOwn[true].DistinctBy(task => task.TaskId).ToDictionary(task => task.TaskId.Value);
         var free = agent.Total - agent.Used.NonShared;
-        List<Occupant> occupants = [];
-        foreach (var occupant in own[id])
-        {
-            if (!seen.TryGetValue(occupant.TaskId, out var task)) free -= occupant.Resources;
-            if (task?.State.IsTerminal() != true) occupants.Add(AsSeenBy(work, occupant));
-        }
+        var unseen = own[id].Where(one => !seen.ContainsKey(one.TaskId)).ToList();
+        var arriving = unseen.Aggregate(Resources.Empty, (sum, one) => sum + one.Resources.NonShared);
+
+        // Tasks that do not fit cannot all be on their way. Some are lost, and nothing may be killed for the room that they seem to take.
+        var mayAllArrive = free.Contains(arriving);
+        free -= arriving;
+        var occupants = unseen.ConvertAll(one => mayAllArrive ? AsSeenBy(work, one) : one with { IsLeaving = true });
+        var running = own[id].Where(one => seen.TryGetValue(one.TaskId, out var task) && !task.State.IsTerminal());
+        occupants.AddRange(running.Select(one => AsSeenBy(work, one)));
 
         var ended = seen.Values.Where(task => !task.State.IsTerminal() && !context.Knows(task.TaskId));
         occupants.AddRange(ended.Select(task => new Occupant(task.TaskId.Value, task.Resources, now) { IsLeaving = true }));
