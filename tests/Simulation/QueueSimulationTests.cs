@@ -55,9 +55,15 @@ public sealed class QueueSimulationTests
     [Fact]
     public void The_queue_keeps_its_rules() => Search(1, 200);
 
-    /// <summary>A dying victim still counts against a limit, and a copy crashes in the turn that would preempt its sibling.</summary>
-    [Theory, InlineData(292), InlineData(531)]
+    /// <summary>
+    /// A dying victim still counts against a limit. A copy crashes in the turn that would preempt its sibling. The scheduler has not heard
+    /// that tasks have ended with their framework, or that a launch is lost.
+    /// </summary>
+    [Theory, InlineData(292), InlineData(531), InlineData(1094), InlineData(1303)]
     public void No_victim_is_taken_on_outdated_facts(int seed) => Search(seed, 1);
+
+    [Fact]
+    public void An_agent_outlasts_turns_that_wait_for_a_stalled_registry() => Search(862, 1);
 
     [Fact, Trait("Category", "Long")]
     public void The_queue_keeps_its_rules_under_more_seeds() => Search(201, 2_000);

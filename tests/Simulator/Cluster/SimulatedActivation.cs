@@ -40,12 +40,12 @@ internal abstract class SimulatedActivation(SimulatedCluster cluster, SimulatedP
     protected abstract void Closed();
 
     /// <summary>A timer: its ticks are calls, too.</summary>
-    protected void Every(TimeSpan period, Action tick) => silo.Every(period, () =>
+    /// <remarks>As in Orleans, a period begins after the last tick, so ticks do not pile up behind a long turn.</remarks>
+    protected void Every(TimeSpan period, Action tick) => After(period, () => Turn(() =>
     {
-        if (Lives)
-            Turn(tick);
-        return Lives;
-    });
+        tick();
+        Every(period, tick);
+    }));
 
     protected void After(TimeSpan delay, Action work) => silo.After(delay, () =>
     {
