@@ -109,7 +109,13 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     bool IAgentWork.IsBehind => _containers.IsBehind;
 
-    void IAgentWork.Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others)
+    void IAgentWork.Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others) =>
+        Launch(framework, task, others, needsRunningExecutor: false);
+
+    void IAgentWork.AddToExecutor(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others) =>
+        Launch(framework, task, others, needsRunningExecutor: true);
+
+    private void Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others, bool needsRunningExecutor)
     {
         // A task that needs a new container is refused when that is to start, so that the executor's end is reported too.
         var refusal = task.Executor is null ? null : _effects.CheckDisk();
@@ -120,6 +126,8 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
                 (task, others) = (_vault.Take(task), [.. others.Select(_vault.Take)]);
                 refusal ??= task.Executor is null ? null : others.Prepend(task).Select(_vault.FailureOf).FirstOrDefault(f => f is not null);
             }
+
+            if (needsRunningExecutor && machine.RefuseIfExecutorIsGone(framework, [task, .. others], now, effects)) return;
 
             if (refusal is null || !machine.RefuseIfExecutorExists(framework.Id!.Value, [task, .. others], refusal, now, effects))
             {

@@ -91,6 +91,30 @@ internal sealed class AgentMachine
         ReleaseUnstartedExecutor(info.Id!.Value, tasks[0], effects);
     }
 
+    /// <summary>
+    /// The ledger hears of an executor's exit a moment after the machine. A task that it admits in between must not start that executor
+    /// again, because no ledger would count the new one.
+    /// </summary>
+    public bool RefuseIfExecutorIsGone(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, DateTimeOffset now, AgentEffects effects)
+    {
+        var id = tasks[0].Executor!.ExecutorId;
+        if (Table.Find(info.Id!.Value, id) is not null || Table.Find(info.Id.Value) is { IsTerminating: true })
+        {
+            return false;
+        }
+
+        var framework = Table.FrameworkOf(info, effects);
+        var message = $"Executor {id} exited before it received the task";
+        foreach (var task in tasks)
+        {
+            Counters.Record(TaskState.Staging);
+            _updates.Refuse(framework, task, TaskState.Lost, message, TaskStatusReason.ExecutorTerminated, now, effects);
+        }
+
+        Table.RemoveIfDone(framework, effects);
+        return true;
+    }
+
     /// <summary>A nested container has come or gone, so its parent's own share has changed.</summary>
     public void Resize(ContainerId parent, AgentEffects effects)
     {

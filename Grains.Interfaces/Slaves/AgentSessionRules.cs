@@ -91,7 +91,8 @@ internal static class AgentSessionRules
     {
         var framework = launch.Framework.Id!.Value;
         var executor = launch.Task.Executor?.ExecutorId;
-        var startsExecutor = launch.StartsExecutor && executor is { } asked && !ledger.Runs(framework, asked);
+        var hasExecutor = executor is { } asked && ledger.Runs(framework, asked);
+        var startsExecutor = launch.StartsExecutor && executor is not null && !hasExecutor;
         var refusal = ledger.Launch(launch.Framework, launch.Task, launch.StartsExecutor);
         if (refusal is "")
         {
@@ -106,7 +107,9 @@ internal static class AgentSessionRules
 
         if (refusal is null)
         {
-            work.Launch(launch.Framework, launch.Task, launch.Others);
+            if (hasExecutor) work.AddToExecutor(launch.Framework, launch.Task, launch.Others);
+            else work.Launch(launch.Framework, launch.Task, launch.Others);
+
             return AgentCommandResult.Done.Instance;
         }
 

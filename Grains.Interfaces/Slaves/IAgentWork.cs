@@ -15,6 +15,9 @@ public interface IAgentWork
     /// <param name="others">Those of its group, which start with it.</param>
     void Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others);
 
+    /// <summary>As <see cref="Launch"/>, for an executor that the ledger already counts. Nothing may start that executor again.</summary>
+    internal void AddToExecutor(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others) => Launch(framework, task, others);
+
     /// <summary>End the task. It is known and has not ended. A policy counts in place of the task's own.</summary>
     void Kill(FrameworkId framework, TaskId task, KillPolicy? policy);
 

@@ -54,6 +54,14 @@ internal sealed class SimulatedAgentWork : IAgentWork
         Step(effects => _machine.Launch(framework, [task, .. others], Now, effects));
     }
 
+    void IAgentWork.AddToExecutor(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others)
+    {
+        var isGone = false;
+        Step(effects => isGone = _machine.RefuseIfExecutorIsGone(framework, [task, .. others], Now, effects));
+        if (!isGone)
+            Launch(framework, task, others);
+    }
+
     public void Kill(FrameworkId framework, TaskId task, KillPolicy? policy) =>
         Step(effects => _machine.Kill(framework, task, policy, Now, effects));
 

@@ -90,6 +90,17 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         Assert.Equal("a b TASK_FINISHED: Command exited with status 0", await _reports.Next());
     }
 
+    [Fact, Trait("Invariant", "4 no double use")]
+    public async Task A_task_does_not_restart_an_executor_whose_exit_the_ledger_has_yet_to_hear()
+    {
+        var ledger = new AgentLedger(AnAgent.Slave.Resources);
+        Assert.Null(ledger.Launch(Framework, AnAgent.TaskOf("t1"), startsExecutor: true));
+
+        AgentSessionRules.Apply(new AgentCommand.Launch(Framework, AnAgent.TaskOf("t2")), ledger, Work);
+
+        Assert.Equal("t2 TASK_LOST: Executor e1 exited before it received the task", await _reports.Next());
+    }
+
     [Fact, Trait("Invariant", "6 no orphan")]
     public async Task Whatever_is_known_to_others_is_on_disk_before()
     {
