@@ -46,6 +46,12 @@ public sealed class VolumeSimulationTests
     [Fact]
     public void A_volume_leaves_a_machine_that_has_no_free_CPU() => Search(952, 1);
 
+    [Fact]
+    public void A_volume_that_is_replaced_before_its_first_start_loses_its_mark() => Search(1208, 1);
+
+    [Fact]
+    public void A_replaced_volume_is_marked_when_its_agent_returns_with_a_new_ID() => Search(1584, 1);
+
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {

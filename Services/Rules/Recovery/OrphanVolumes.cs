@@ -62,17 +62,24 @@ internal sealed class OrphanVolumes(
         foreach (var record in Unverified.Where(one => isSettled && one.EndedAt < askedAt && agent.Session >= one.AgentSession).ToList())
         {
             var (task, copy) = (record.Task, table.Copies.GetValueOrDefault(record.Task.InstanceId));
+            var hasSameId = task.AgentId == agent.Info.Id!.Value.Value;
+            var hasSameAddress = (task.Host, record.AgentPort) == (agent.Info.Hostname, agent.Info.Port);
             if (copy is not null && task.VolumeIds.All(present.Contains))
             {
                 // A person can destroy the mark, to use the volumes after all.
                 var isReplaced = present.Contains(VolumeMarks.IdOf(task.InstanceId, VolumeMarks.Replaced));
                 table.Put(copy, copy.Record with { HasReachedAgent = true, IsSuperseded = isReplaced });
             }
-            else if (!task.VolumeIds.Any(present.Contains)
-                && (task.AgentId == agent.Info.Id!.Value.Value || (task.Host, record.AgentPort) == (agent.Info.Hostname, agent.Info.Port)))
+            else if (!task.VolumeIds.Any(present.Contains) && (hasSameId || hasSameAddress))
             {
                 releases.Add(task, keepsVolumes: true);
                 Forget(task.InstanceId);
+            }
+            else if (copy is null && record.HasOldMarks && !hasSameId && hasSameAddress)
+            {
+                // Replaced volumes ask for an offer, and so get their mark, only under their agent's present ID.
+                Put(On(agent.Info, agent.Session, record));
+                table.Turn.Revive = true;
             }
         }
     }

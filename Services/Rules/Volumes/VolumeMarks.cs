@@ -103,7 +103,10 @@ internal sealed class VolumeMarks(VolumeContext context, string principal)
         VolumeReleases.GiveUp(room, task.InstanceId, pool);
         if (Has(pool, IdOf(task.InstanceId, Replaced)))
         {
-            context.Orphans.Put(orphan with { HasOldMarks = !room.IsEmpty });
+            // A second switch can replace volumes before their agent has offered the mark of the first.
+            var filling = pool.Left.Volumes.Where(volume => volume.Disk!.Persistence!.Id == IdOf(task.InstanceId, Filling));
+            VolumeReleases.GiveUp(filling, task.InstanceId, pool);
+            context.Orphans.Put(orphan with { HasOldMarks = !room.IsEmpty || !filling.IsEmpty });
         }
         else if (!Switched().Any(copy => copy.Service.Id == task.ServiceId) && FindDisk(pool, task.Role) is { } disk)
         {
