@@ -63,7 +63,8 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
         foreach (var ((_, agent), record) in turn.Writes.Where(write => write.Key.Kind == AgentHold.Kind.Name))
         {
             cluster.Trace?.Invoke(record is AgentHold hold ? $"{hold.Work} holds {hold.Total} on {agent}" : $"the hold on {agent} ends");
-            if (record is null) _taken.Remove(agent);
+            // A restore can end a hold without a write.
+            if (record is null || services.Store.Find(AgentHold.Kind, agent) is null) _taken.Remove(agent);
         }
 
         foreach (var array in scheduler.Machine.Jobs.Arrays.Open)
@@ -179,11 +180,21 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
         // Higher work may take the room that was freed for lower work, so only the highest has an exact bound.
         var hold = turn.Writes.GetValueOrDefault((AgentHold.Kind.Name, agent)) as AgentHold ?? stored;
         var (victims, held) = _taken.GetValueOrDefault(agent, ([], 0));
-        held = Math.Max(held, hold.Total.Cpus);
+        held = Math.Max(held, hold.Total.Cpus + CpusOverLimit(hold.Role));
         victims.Add(template.Cpus);
         _taken[agent] = (victims, held);
         if (hold.Work == QueueUsers.Urgent && victims.Sum() - victims.Min() >= held)
             cluster.Model.Violate("rule 12", $"victims with {victims.Sum()} CPUs are more than needed for {held}");
+    }
+
+    /// <summary>A role whose limit was lowered must first get back under it.</summary>
+    private double CpusOverLimit(string role)
+    {
+        if (cluster.Silos.Allocator() is not { IsReady: true } allocator
+            || !allocator.ReadUsage().Roles.TryGetValue(role, out var usage))
+            return 0;
+
+        return usage.Quota.Limits.TryGetValue("cpus", out var limit) ? Math.Max(0, usage.Consumed.GetValueOrDefault("cpus") - limit) : 0;
     }
 
     /// <summary>A run, or one index of it.</summary>
