@@ -8,12 +8,16 @@ public sealed class MasterDowntime
 {
     private long _ticks;
     private volatile bool _isDatabaseDown;
+    private volatile bool _isIsolated;
 
     /// <summary>Since the silo started.</summary>
     public TimeSpan Total => TimeSpan.FromTicks(Interlocked.Read(ref _ticks));
 
     /// <summary>The last probe of the cluster database failed, so grains do not wait for it.</summary>
     public bool IsDatabaseDown { get => _isDatabaseDown; set => _isDatabaseDown = value; }
+
+    /// <summary>This silo may have been declared dead. See <see cref="Links.LinkBalance.IsIsolated"/>.</summary>
+    internal bool IsIsolated { get => _isIsolated; set => _isIsolated = value; }
 
     /// <summary>Refuses a change before it begins, so that its outcome is known and the grain can go on.</summary>
     public void ThrowIfDatabaseDown()

@@ -30,7 +30,7 @@ internal interface ILinkRelayService : IGrainService
     [Alias("ReadAccessLog")]
     Task<string[]> ReadAccessLog(long link, string service, DateTimeOffset since);
 
-    /// <summary>Returns the silo's HTTP address and the number of its links.</summary>
+    /// <summary>Returns the silo's HTTP address and the number of its links. It refuses a silo that was declared dead.</summary>
     [Alias("CountLinks")]
-    Task<KeyValuePair<string, int>> CountLinks();
+    Task<KeyValuePair<string, int>> CountLinks(SiloAddress asker);
 }

@@ -93,6 +93,10 @@ public sealed partial class RegistrarGrain
         if (this.GetPrimaryKeyString() != GrainKeys.Pool)
             throw new InvalidOperationException($"the cluster's only registrar has the key '{GrainKeys.Pool}'");
 
+        // A silo that was declared dead would take the log from the live registrar each time that one has recovered.
+        if (_downtime.IsIsolated)
+            throw new InvalidOperationException("this silo reaches neither the cluster database nor most other silos; ask another");
+
         _store = await _makeStore(cancellationToken);
         var registry = await Recover(cancellationToken);
         _retention = new RetentionStore(_store, _codec, WriteRecords);

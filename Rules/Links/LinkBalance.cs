@@ -32,7 +32,7 @@ internal static class LinkBalance
 
     /// <summary>
     /// A silo that cannot read the cluster database does not learn that the others have declared it dead. It can tell only by their
-    /// silence, because they answer no dead silo.
+    /// silence or their refusals.
     /// </summary>
     public static bool IsIsolated(bool isDatabaseDown, int otherSilos, int answers)
     {

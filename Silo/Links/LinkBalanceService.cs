@@ -53,7 +53,7 @@ internal sealed partial class LinkBalanceService(
     {
         try
         {
-            var (master, count) = await relays.RelayOf(silo).CountLinks().WaitAsync(AnswerTimeout, time);
+            var (master, count) = await relays.RelayOf(silo).CountLinks(members.SiloAddress).WaitAsync(AnswerTimeout, time);
             return new(master, count);
         }
         catch (Exception e)
@@ -70,7 +70,7 @@ internal sealed partial class LinkBalanceService(
             LogIsolated(log);
         }
 
-        hub.IsIsolated = isIsolated;
+        downtime.IsIsolated = isIsolated;
     }
 
     [LoggerMessage(7712, LogLevel.Warning,

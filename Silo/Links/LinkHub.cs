@@ -5,7 +5,7 @@ using MesosOrleans.Silo.Http;
 namespace MesosOrleans.Silo.Links;
 
 /// <summary>The open links of this silo.</summary>
-internal sealed class LinkHub(ILocalSiloDetails local, ISiloGateways silos, MasterSettings settings)
+internal sealed class LinkHub(ILocalSiloDetails local, ISiloGateways silos, MasterSettings settings, MasterDowntime downtime)
 {
     public const string OlderSilo = "a silo of an earlier release is in the cluster";
 
@@ -19,7 +19,7 @@ internal sealed class LinkHub(ILocalSiloDetails local, ISiloGateways silos, Mast
     public IEnumerable<AgentRelay> All => _links.Select(entry => entry.Value);
 
     /// <summary>See <see cref="LinkBalance.IsIsolated"/>.</summary>
-    public bool IsIsolated { get; set; }
+    public bool IsIsolated => downtime.IsIsolated;
 
     public TimeSpan TickInterval { get; } = LinkTicks.IntervalFor(settings.SlavePingTimeout * settings.MaxSlavePingTimeouts);
 

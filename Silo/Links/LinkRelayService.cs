@@ -28,8 +28,14 @@ internal sealed class LinkRelayService(
     public Task<string[]> ReadAccessLog(long link, string service, DateTimeOffset since) =>
         Call(link, LinkProtocol.ReadAccessLog, new(service, since));
 
-    public Task<KeyValuePair<string, int>> CountLinks()
+    public Task<KeyValuePair<string, int>> CountLinks(SiloAddress asker)
     {
+        // Orleans can still carry the calls of a dead silo, which would then take itself for a member.
+        if (services.GetRequiredService<ISiloStatusOracle>().IsDeadSilo(asker))
+        {
+            throw new InvalidOperationException($"silo {asker} was declared dead");
+        }
+
         var master = new System.Net.IPEndPoint(System.Net.IPAddress.Parse(location.Ip), location.Port);
         return Task.FromResult(KeyValuePair.Create(master.ToString(), Hub.Count));
     }
