@@ -23,7 +23,8 @@ add() {
     done
 }
 
-for program in bash sh cat chmod chown cp cut date dirname env find grep head id ln ls mkdir mkfifo mktemp mv od printf readlink rm sed seq sleep sort tail tar timeout tr true uname wc setpriv hostname nproc xargs; do
+for program in bash sh cat chmod chown cp cut date dirname env find grep head id ln ls mkdir mkfifo mktemp mv od printf readlink rm sed seq sleep sort tail tar timeout tr true uname wc setpriv hostname nproc xargs \
+    cmp getconf install realpath; do
     add "$(type -P "$program")"
 done
 cp -a "$root$(type -P sh)" "$root/bin/sh"; cp -a "$root$(type -P bash)" "$root/bin/bash"
