@@ -187,6 +187,7 @@ public sealed class MachineChurnTests : IAsyncDisposable
         {
             "audit" => AuditEntries,
             "node-name" => PoolSize + 1,
+            "work-usage" => jobs + 1,
             _ when kind.Key.StartsWith("job", StringComparison.Ordinal) => jobs,
             _ => PoolSize,
         }));
