@@ -133,6 +133,8 @@ internal sealed partial class ContainerRunsService(
 
     private async Task<ContainerSpec> Prepare(ContainerSpec spec, CancellationToken cancel)
     {
+        // An agent that stops waits only for attachments that began before, so a later one would outlive it.
+        cancel.ThrowIfCancellationRequested();
         foreach (var attachment in _attachments)
         {
             if (attachment.Concerns(spec)) spec = await attachment.Attach(spec, cancel);

@@ -24,6 +24,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
     private readonly FakeContainerizer _containers = new();
     private readonly Microsoft.Extensions.Time.Testing.FakeTimeProvider _turns = new();
     private readonly Reports _reports = new();
+    private readonly CountedAttachment _attachment = new();
     private readonly CancellationTokenSource _over = new();
     private readonly HealthCheckService _checker = new(new(new(NullLogger<TaskLauncherClient>.Instance)), TimeProvider.System);
     private readonly TaskChecksService _checks;
@@ -45,7 +46,7 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         _checks = new TaskChecksService(_checker);
         _runs = new ContainerRunsService(
             _containers, new ExecutorSocketStore(_directory), Meters.Agent(), NullLogger<ContainerRunsService>.Instance,
-            Volumes.VolumeScene.AttachmentsIn(_directory), _turns);
+            Volumes.VolumeScene.AttachmentsIn(_directory), _turns, attachments: [_attachment]);
         _checkpoints = new CheckpointStore(new CheckpointLayout(_directory), "boot");
         _effects = new EffectsService(_checkpoints, _runs, _checks, settings, new KeptSandboxes(), TimeProvider.System, NullLogger<EffectsService>.Instance)
         {
@@ -99,6 +100,18 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
         AgentSessionRules.Apply(new AgentCommand.Launch(Framework, AnAgent.TaskOf("t2")), ledger, Work);
 
         Assert.Equal("t2 TASK_LOST: Executor e1 exited before it received the task", await _reports.Next());
+    }
+
+    [Fact, Trait("Invariant", "6 no orphan")]
+    public async Task A_task_that_arrives_while_the_agent_stops_gets_no_attachment()
+    {
+        _attachment.IsWanted = true;
+        await _executors.EndAll(all: true, TimeSpan.Zero);
+
+        Work.Launch(Framework, ATask.With(), []);
+
+        Assert.Equal("t1 TASK_FAILED: The task could not be started: the agent is shutting down", await _reports.Next());
+        Assert.Equal(0, _attachment.Attached);
     }
 
     [Fact, Trait("Invariant", "6 no orphan")]
@@ -308,6 +321,25 @@ public sealed class ExecutorServiceTests : IAsyncDisposable
 
     private MesosOrleans.AgentHost.Recovery.RecoveredTask Read() => new CheckpointReaderStore(_checkpoints.Layout, strict: true).Read()
         .Frameworks.Single().Executors.Single().Tasks.Single();
+
+    private sealed class CountedAttachment : IContainerAttachment
+    {
+        public bool IsWanted { get; set; }
+
+        public int Attached { get; private set; }
+
+        public bool Concerns(ContainerSpec spec) => IsWanted;
+
+        public Task<ContainerSpec> Attach(ContainerSpec spec, CancellationToken cancel)
+        {
+            Attached++;
+            return Task.FromResult(spec);
+        }
+
+        public Task Detach(ContainerId container) => Task.CompletedTask;
+
+        public Task Recover(IReadOnlySet<ContainerId> known, CancellationToken cancel) => Task.CompletedTask;
+    }
 
     private sealed class Reports : IMasterReports
     {
