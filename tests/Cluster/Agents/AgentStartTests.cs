@@ -14,7 +14,8 @@ public sealed class AgentStartTests : IDisposable
     [Fact]
     public async Task An_agent_looks_for_the_masters_while_it_still_recovers()
     {
-        await using var agent = Start("exec tail --pid=$PPID -f /dev/null");
+        // The recovery lasts until the folder is removed. It cannot watch its parent, which may be gone before the shell starts.
+        await using var agent = Start("while [ -e \"$0\" ]; do sleep 0.1; done");
 
         Assert.Contains(_master, await agent.Says("Waiting for a master"), StringComparison.Ordinal);
     }
