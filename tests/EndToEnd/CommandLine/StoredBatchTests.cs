@@ -29,6 +29,9 @@ public sealed class StoredBatchTests(LocalCluster cluster) : IDisposable
         var name = (await Succeed("batch", "--detach", "--cpus=0.1", file)).Trim();
         Assert.Contains(
             "1 of 3 indices failed; index 4: Command exited with status 3", await Fail("job", "wait", name), StringComparison.Ordinal);
+        var status = await Succeed("job", "status", name);
+        Assert.Contains("1 of 3 indices failed; index 4", status, StringComparison.Ordinal);
+        Assert.DoesNotContain("2 of 3 succeeded", status, StringComparison.Ordinal);
         Assert.Equal("broken", (await Succeed("job", "logs", name, "--failed", "--stderr")).Trim());
         await Fail("job", "collect", name, $"--out={Out}");
         Assert.Equal(["1 TASK_FINISHED 0", "4 TASK_FAILED 3", "5 TASK_FINISHED 0"], await Summary());
