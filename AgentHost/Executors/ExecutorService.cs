@@ -127,11 +127,12 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
                 refusal ??= task.Executor is null ? null : others.Prepend(task).Select(_vault.FailureOf).FirstOrDefault(f => f is not null);
             }
 
-            if (needsRunningExecutor && machine.RefuseIfExecutorIsGone(framework, [task, .. others], now, effects)) return;
+            ReadOnlySpan<TaskInfo> tasks = [task, .. others];
+            if (needsRunningExecutor && machine.Refusals.RefuseIfExecutorIsGone(framework, tasks, now, effects)) return;
 
-            if (refusal is null || !machine.RefuseIfExecutorExists(framework.Id!.Value, [task, .. others], refusal, now, effects))
+            if (refusal is null || !machine.Refusals.RefuseIfExecutorExists(framework.Id!.Value, tasks, refusal, now, effects))
             {
-                machine.Launch(framework, [task, .. others], now, effects);
+                machine.Launch(framework, tasks, now, effects);
             }
         });
         _ignored?.Warn(framework.Id!.Value, [task, .. others]);

@@ -33,11 +33,14 @@ internal sealed class AgentMachine
         _rules = rules;
         _updates = new TaskUpdates(rules, Counters, _deadlines, newUuid);
         Table = new AgentTable(rules, newContainer);
+        Refusals = new LaunchRefusals(rules, Table, _updates, Counters);
         Sessions = new ExecutorSessions(rules, Table, _updates, Shutdown);
         Recovery = new ExecutorRecovery(rules, Table, _updates, _deadlines);
     }
 
     public AgentTable Table { get; }
+
+    public LaunchRefusals Refusals { get; }
 
     public ExecutorSessions Sessions { get; }
 
@@ -53,14 +56,14 @@ internal sealed class AgentMachine
     /// <summary>Tasks that fit come together: one, or those of a group, which one executor gets at once.</summary>
     public void Launch(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, DateTimeOffset now, AgentEffects effects)
     {
-        var running = tasks[0].Executor is { } asked ? Table.Find(info.Id!.Value, asked.ExecutorId)?.Info : null;
-        if (tasks[0].Executor?.Type is ExecutorType.Default)
-            tasks = NestedRules.Isolate(tasks, info.User, running, _rules.Limits.HasCgroups);
-        var gpuRefusal = _rules.Gpus?.Validate(tasks, running is null ? null : Table.Find(info.Id!.Value, running.ExecutorId));
-        if ((_rules.Limits.Validate(tasks) ?? NestedRules.Validate(tasks, running) ?? ValidateHostPorts(tasks, running) ?? gpuRefusal)
-            is { } refusal)
+        if (tasks[0].Executor is { Type: ExecutorType.Default } asked)
         {
-            RefuseAll(info, tasks, refusal, now, effects);
+            var running = Table.Find(info.Id!.Value, asked.ExecutorId)?.Info;
+            tasks = NestedRules.Isolate(tasks, info.User, running, _rules.Limits.HasCgroups);
+        }
+
+        if (Refusals.RefuseIfInvalid(info, tasks, now, effects))
+        {
             return;
         }
 
@@ -88,31 +91,7 @@ internal sealed class AgentMachine
             holder.Deliver(effects);
         }
 
-        ReleaseUnstartedExecutor(info.Id!.Value, tasks[0], effects);
-    }
-
-    /// <summary>
-    /// The ledger hears of an executor's exit a moment after the machine. A task that it admits in between must not start that executor
-    /// again, because no ledger would count the new one.
-    /// </summary>
-    public bool RefuseIfExecutorIsGone(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, DateTimeOffset now, AgentEffects effects)
-    {
-        var id = tasks[0].Executor!.ExecutorId;
-        if (Table.Find(info.Id!.Value, id) is not null || Table.Find(info.Id.Value) is { IsTerminating: true })
-        {
-            return false;
-        }
-
-        var framework = Table.FrameworkOf(info, effects);
-        var message = $"Executor {id} exited before it received the task";
-        foreach (var task in tasks)
-        {
-            Counters.Record(TaskState.Staging);
-            _updates.Refuse(framework, task, TaskState.Lost, message, TaskStatusReason.ExecutorTerminated, now, effects);
-        }
-
-        Table.RemoveIfDone(framework, effects);
-        return true;
+        Refusals.ReleaseUnstartedExecutor(info.Id!.Value, tasks[0], effects);
     }
 
     /// <summary>A nested container has come or gone, so its parent's own share has changed.</summary>
@@ -140,52 +119,6 @@ internal sealed class AgentMachine
         }
 
         attach.Executor.Deliver(effects);
-    }
-
-    /// <summary>A new container may map the ports of its executor, and those of all tasks that start it.</summary>
-    private static string? ValidateHostPorts(ReadOnlySpan<TaskInfo> tasks, ExecutorInfo? running)
-    {
-        var executor = tasks[0].Executor;
-        var networks = ContainerNetworks.WithoutDocker(executor is null ? tasks[0].Container : executor.Container);
-        if (networks.IsEmpty || running is not null) return null;
-        var resources = executor?.Resources ?? Values.Resources.Empty;
-        foreach (var task in tasks) resources += task.Resources;
-        return ContainerNetworks.ValidateHostPorts(networks, resources);
-    }
-
-    private void RefuseAll(FrameworkInfo info, ReadOnlySpan<TaskInfo> tasks, string why, DateTimeOffset now, AgentEffects effects)
-    {
-        if (Table.Find(info.Id!.Value) is { IsTerminating: true })
-        {
-            return;
-        }
-
-        var framework = Table.FrameworkOf(info, effects);
-        foreach (var task in tasks)
-        {
-            Counters.Record(TaskState.Staging);
-            _updates.Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.TaskInvalid, now, effects);
-        }
-
-        ReleaseUnstartedExecutor(framework.Id, tasks[0], effects);
-        Table.RemoveIfDone(framework, effects);
-    }
-
-    /// <summary>
-    /// The ledgers count an executor from its first task until its exit. If a refused launch has left no container that will report that
-    /// exit, it is reported here. The ledger ignores the exit of an executor that it does not count.
-    /// </summary>
-    private void ReleaseUnstartedExecutor(FrameworkId framework, TaskInfo task, AgentEffects effects)
-    {
-        if (task.Executor is not { ExecutorId: var id } || Table.Find(framework) is { IsTerminating: true })
-        {
-            return;
-        }
-
-        if (Table.Find(framework, id) is not { IsCommand: false, State: not ExecutorState.Terminated })
-        {
-            effects.Actions.Add(new AgentAction.Exited(framework, id, -1));
-        }
     }
 
     /// <summary>A task that fits comes (rules 11.2, 11.3).</summary>
@@ -235,24 +168,6 @@ internal sealed class AgentMachine
             executor.Find(task.TaskId)?.Timeline.Add(new(now, "placed", ""));
             _updates.Resize(executor, effects);
         }
-    }
-
-    /// <summary>Fails tasks instead of giving them to their executor. Returns false, and does nothing, if it does not exist.</summary>
-    public bool RefuseIfExecutorExists(FrameworkId id, ReadOnlySpan<TaskInfo> tasks, string why, DateTimeOffset now, AgentEffects effects)
-    {
-        if (tasks[0].Executor is not { } info || Table.Find(id, info.ExecutorId) is not { Framework: { IsTerminating: false } framework })
-        {
-            return false;
-        }
-
-        foreach (var task in tasks)
-        {
-            Counters.Record(TaskState.Staging);
-            _updates.Refuse(framework, task, TaskState.Failed, why, TaskStatusReason.ContainerLaunchFailed, now, effects);
-        }
-
-        ReleaseUnstartedExecutor(id, tasks[0], effects);
-        return true;
     }
 
     /// <summary>A task is to end (rule 11.10); a policy counts in place of its own.</summary>

@@ -57,7 +57,7 @@ internal sealed class SimulatedAgentWork : IAgentWork
     void IAgentWork.AddToExecutor(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others)
     {
         var isGone = false;
-        Step(effects => isGone = _machine.RefuseIfExecutorIsGone(framework, [task, .. others], Now, effects));
+        Step(effects => isGone = _machine.Refusals.RefuseIfExecutorIsGone(framework, [task, .. others], Now, effects));
         if (!isGone)
             Launch(framework, task, others);
     }
