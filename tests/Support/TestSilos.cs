@@ -123,6 +123,18 @@ public sealed class TestSilos : IAsyncDisposable
     /// <summary>The silo that leads, as this one says; -1 if it knows none.</summary>
     public async Task<int> LeaderSeenBy(int index)
     {
+        // A silo keeps its answer for a second, and a failover can take less.
+        var leader = -1;
+        await Eventually.Holds("the silo names no leader that has ended", async () =>
+        {
+            leader = await RedirectOf(index);
+            return leader < 0 || Running().Contains(leader);
+        });
+        return leader;
+    }
+
+    private async Task<int> RedirectOf(int index)
+    {
         using var answer = await ClientOf(index).GetAsync(Address(index, "/master/redirect"));
         return answer.Headers.Location is { } location
             ? Array.FindIndex(_addresses, address => address.Port == location.Port && (_plan.Network is null || address.Address.ToString() == location.Host))
