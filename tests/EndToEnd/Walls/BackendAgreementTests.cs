@@ -14,9 +14,12 @@ public sealed class BackendAgreementTests(TeamsCluster cluster)
 
     private static readonly string[] RelativePlaces = ["in", "in/deep/er", "./other/"];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 12), 120, 129];
+    private static readonly int[] RegularSeeds = [.. Enumerable.Range(1, 12), 120, 129];
 
-    public static TheoryData<int> MoreSeeds => [.. Enumerable.Range(100, 60)];
+    public static TheoryData<int> Seeds => [.. RegularSeeds];
+
+    /// <summary>A seed names its task and its folder, so it can run only once in the shared cluster.</summary>
+    public static TheoryData<int> MoreSeeds => [.. Enumerable.Range(100, 60).Except(RegularSeeds)];
 
     [Theory, MemberData(nameof(Seeds))]
     public async Task A_task_sees_the_same_under_every_backend(int seed)
