@@ -64,6 +64,9 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await _mesos.Run("user remove sso/ada");
         await _mesos.Refused("mesos login --sso", "whoami", "ada");
 
+        // The open page goes to the login by itself, which would interrupt the test's next navigation.
+        await Window.Sees(ada.Page.GetByLabel("Principal"));
+
         await _mesos.Run("key rotate");
         await _mesos.Run("sso set --login_lifetime=20secs");
         await LogInAtTerminal(ada, "ada");
@@ -169,6 +172,9 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await _provider!.Kill9();
         await _provider.DisposeAsync();
         _provider = null;
+
+        // An open page would reload at some time after the restart, and could interrupt a navigation.
+        await ada.Page.GotoAsync("about:blank");
         await Operator.Stop(silo);
         await _mesos.Start("silo --work_dir=silo");
         await _mesos.Run("whoami", "ada");
