@@ -364,6 +364,12 @@ public sealed partial class RegistrarGrain
 
             // This activation never was, and no one else ends what its log holds.
             await _store.DisposeAsync();
+            if (e is RegistrarAbortedException)
+            {
+                // A client lacks the assemblies of the log's exceptions, and would get a TypeLoadException in place of the reason.
+                throw new InvalidOperationException($"the registrar could not recover; ask again: {e.Message}");
+            }
+
             throw;
         }
     }

@@ -1,3 +1,4 @@
+using MesosOrleans.Connection;
 using MesosOrleans.Tests.Support;
 using MesosOrleans.Tests.Support.Postgres;
 using Xunit;
@@ -42,6 +43,17 @@ public sealed class LogBesideSilosTests
 
         await Run(0, ["log", "initialize", flag]);
         await Eventually.Holds("the registry is there", async () => (await cluster.Get("/registrar(1)/registry")).AsObject().Count > 0);
+    }
+
+    [Fact]
+    public async Task A_client_is_told_why_the_registrar_cannot_recover()
+    {
+        await using var cluster = await TestCluster.Start(0, "--no-log_auto_initialize");
+        await using var connection = await MasterConnection.Connect(cluster.Master, cancel: TestContext.Current.CancellationToken);
+
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => connection.Client.Registrar().AddFramework(early: false, drawn: null));
+
+        Assert.Contains("the registrar could not recover; ask again: The registrar gave up", $"{failure}", StringComparison.Ordinal);
     }
 
     private static async Task<string> Run(int code, string[] arguments, string said = "")
