@@ -18,7 +18,7 @@ namespace MesosOrleans.AgentHost.Serialization;
 /// Builds an Orleans serializer from a fixed list of Orleans's own codecs. <c>AddSerializer</c> finds codecs by scanning assemblies and
 /// closing generic types at run time, which native code cannot do. Here every closed type is named at compile time.
 /// </summary>
-internal sealed class CodecTable : IServiceProvider, ISpecializableCodec
+internal sealed class CodecTable : IServiceProvider, IServiceProviderIsService, ISpecializableCodec
 {
     private const DynamicallyAccessedMemberTypes Constructors = PublicConstructors | NonPublicConstructors;
 
@@ -70,6 +70,9 @@ internal sealed class CodecTable : IServiceProvider, ISpecializableCodec
         AddAlias<WellKnownStringComparerCodec>("StringComparer");
         WellKnownTypeIds.AddTo(_manifest);
 
+        // Without this service, ActivatorUtilities looks up a codec's constructor again and compares the two objects. In native code
+        // they can differ for good if two threads made their first codecs at once, and every use of that codec then fails.
+        _services.Add(typeof(IServiceProviderIsService), () => this);
         _services.Add(typeof(ICodecProvider), () => Provider);
         AddList<ISpecializableCodec>(this);
         AddList<IGeneralizedCodec>(new WellKnownStringComparerCodec());
@@ -86,6 +89,8 @@ internal sealed class CodecTable : IServiceProvider, ISpecializableCodec
     }
 
     object? IServiceProvider.GetService(Type serviceType) => _services.GetValueOrDefault(serviceType)?.Invoke();
+
+    bool IServiceProviderIsService.IsService(Type serviceType) => _services.ContainsKey(serviceType);
 
     bool ISpecializableCodec.IsSupportedType(Type type) => _genericCodecs.ContainsKey(type);
 

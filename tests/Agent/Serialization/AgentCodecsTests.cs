@@ -1,3 +1,4 @@
+using System.Reflection;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Serialization;
 using MesosOrleans.Protocol;
@@ -76,6 +77,25 @@ public sealed class AgentCodecsTests
         Assert.Equal(new Links.MoveRequest("silo:5050"), read);
     }
 
+    /// <summary>In native code, a second lookup can return other objects if two threads raced in the first, and then it fails.</summary>
+    [Fact]
+    public void Making_a_codec_again_does_not_look_up_its_constructor_again()
+    {
+        var table = AgentCodecs.CreateTable();
+        var provider = table.Build().SessionPool.CodecProvider;
+        var codecs = table.Types.Where(type => !type.IsInterface).Select(type => provider.GetCodec(type).GetType());
+
+        Assert.All(codecs, codec =>
+        {
+            var watched = new WatchedType(codec);
+            ActivatorUtilities.CreateInstance(table, watched);
+            var lookups = watched.ConstructorLookups;
+
+            Assert.IsType(codec, ActivatorUtilities.CreateInstance(table, watched));
+            Assert.Equal(lookups, watched.ConstructorLookups);
+        });
+    }
+
     private static string Recode(Serializer reader, Sample sample)
     {
         var value = RecodeProgram.Read(reader, sample.Type, sample.Bytes);
@@ -109,6 +129,17 @@ public sealed class AgentCodecsTests
     }
 
     private sealed record Sample(Type Type, byte[] Bytes);
+
+    private sealed class WatchedType(Type type) : TypeDelegator(type)
+    {
+        public int ConstructorLookups { get; private set; }
+
+        public override ConstructorInfo[] GetConstructors(BindingFlags bindingAttr)
+        {
+            ConstructorLookups++;
+            return base.GetConstructors(bindingAttr);
+        }
+    }
 
     [GenerateSerializer, Alias("tests.LaterRequest")]
     internal sealed record LaterRequest([property: Id(0)] string Master, [property: Id(1)] object Named, [property: Id(2)] object Numbered);
