@@ -8,6 +8,9 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 /// <summary>The command line of runc, which crun has too.</summary>
 internal sealed class RuntimeClient(string program, string stateFolder)
 {
+    /// <summary>A removal that has only begun can fail a listing too, and the state folder does not show it yet.</summary>
+    private const int ListAttempts = 3;
+
     private static readonly string[] Candidates = ["runc", "crun"];
 
     public string Program => program;
@@ -45,10 +48,21 @@ internal sealed class RuntimeClient(string program, string stateFolder)
     /// <exception cref="ContainerizerException">It does not say.</exception>
     public IReadOnlyList<OciState> List()
     {
-        var result = ToolClient.Run(Words("list", "--format", "json"));
-        return result.ExitCode == 0
-            ? JsonSerializer.Deserialize(result.Output, OciJson.Default.OciStateArray) ?? []
-            : throw new ContainerizerException($"{program} does not list its containers: {result.Errors.Trim()}");
+        var failures = 0;
+        while (true)
+        {
+            var containers = Directory.Exists(stateFolder) ? Directory.GetDirectories(stateFolder) : [];
+            var result = ToolClient.Run(Words("list", "--format", "json"));
+            if (result.ExitCode == 0) return JsonSerializer.Deserialize(result.Output, OciJson.Default.OciStateArray) ?? [];
+
+            // runc fails if a container is removed while it lists them, and many can end at once.
+            var wasRemoved = !containers.All(Directory.Exists);
+            if (wasRemoved) continue;
+
+            failures++;
+            if (failures == ListAttempts)
+                throw new ContainerizerException($"{program} does not list its containers: {result.Errors.Trim()}");
+        }
     }
 
     /// <summary>True if the signal was sent; false if it does not run.</summary>
