@@ -76,6 +76,9 @@ public sealed class SecureClusterTests
         async Task Recover(string command, params string[] lost)
         {
             foreach (var silo in silos.Where(silo => !silo.HasExited)) await silo.Kill9();
+
+            // A short outage can fall between two check-ins.
+            await Eventually.Holds("a check-in has failed", () => agent.Errors.Contains("trying to check in", StringComparison.Ordinal));
             foreach (var database in lost)
             {
                 await postgres.Execute($"DROP DATABASE {database} WITH (FORCE)");
