@@ -21,11 +21,8 @@ internal static class Mounts
     /// <param name="pid">The process whose mount namespace counts, or null for the agent.</param>
     public static bool IsMountPoint(string path, int? pid = null)
     {
-        const int MountPointColumn = 4;
-        var escaped = string.Concat(RealPath(path).Select(c =>
-            c is ' ' or '\t' or '\n' or '\\' ? "\\" + Convert.ToString(c, 8).PadLeft(3, '0') : c.ToString()));
-        return File.ReadLines(pid is null ? "/proc/self/mountinfo" : $"/proc/{pid}/mountinfo")
-            .Any(line => line.Split(' ')[MountPointColumn] == escaped);
+        var real = RealPath(path);
+        return MountTable.Read(pid).Exists(mount => mount.Point == real);
     }
 
     /// <summary>Shows a directory at a new path.</summary>

@@ -58,7 +58,7 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
         source is { IsDirectory: true } && source != sandbox && !MountPaths.IsBelow(source.RealPath, sandbox.RealPath);
 
     private static bool HasMountsBelow(string path) =>
-        File.ReadLines("/proc/self/mountinfo").Any(line => MountPaths.IsBelow(line.Split(' ')[4], MountPaths.Normalize(path, "/")));
+        MountTable.Read().Exists(mount => MountPaths.IsBelow(mount.Point, MountPaths.Normalize(path, "/")));
 
     private PathHandle Keep(PathHandle handle)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.AgentHost.Containerizers.Cgroups;
 
@@ -11,15 +12,10 @@ internal sealed class CgroupMounts
     public static CgroupMounts Parse(string text)
     {
         var mounts = new CgroupMounts();
-        foreach (var line in text.Split('\n'))
+        foreach (var (point, type, options) in MountTable.Parse(text))
         {
-            var halves = line.Split(" - ", 2);
-            var left = halves[0].Split(' ');
-            var right = halves.Length < 2 ? [] : halves[1].Split(' ');
-            if (left.Length < 5 || right.Length < 3) continue;
-            var point = left[4].Replace("\\040", " ", StringComparison.Ordinal);
-            if (right[0] == "cgroup") mounts._byPoint[point] = (CgroupVersion.V1, [.. right[2].Split(',')]);
-            else if (right[0] == "cgroup2") mounts._byPoint[point] = (CgroupVersion.V2, []);
+            if (type == "cgroup") mounts._byPoint[point] = (CgroupVersion.V1, [.. options.Split(',')]);
+            else if (type == "cgroup2") mounts._byPoint[point] = (CgroupVersion.V2, []);
             else mounts._byPoint.Remove(point);
         }
 
