@@ -8,6 +8,9 @@ namespace MesosOrleans.Launcher;
 /// </summary>
 internal static unsafe class Command
 {
+    private static byte* _environment;
+    private static int _environmentLength;
+
     /// <summary>Starts the command, or what prepares its namespaces from within and then starts it.</summary>
     /// <returns>The process ID, or 0 with the error number and what could not be done.</returns>
     public static int Start(LauncherArguments arguments, byte** environment, Outputs outputs, out int errno, out string failure)
@@ -121,10 +124,27 @@ internal static unsafe class Command
     /// <summary>
     /// The environment byte for byte as the agent gave it, whatever a runtime has made of it since. Each of the command's variables has an
     /// underscore before its name, so that none means anything to this process, which may have more rights than the command;
-    /// <paramref name="skip"/> is 1 to take that away.
+    /// <paramref name="skip"/> is 1 to take that away. With 0, the result is for the inner process, and has the hidden arguments too.
     /// </summary>
     public static byte** OwnEnvironment(int skip)
     {
+        var bytes = ReadEnvironment();
+        var pointers = (byte**)NativeMemory.AllocZeroed((nuint)bytes.Count((byte)0) + 1, (nuint)sizeof(byte*));
+        for (int start = 0, entry = 0; start < bytes.Length;)
+        {
+            var isPassed = bytes[start] == '_' || (skip == 0 && HiddenArguments.IsEntry(bytes[start..]));
+            if (isPassed) pointers[entry++] = _environment + start + skip;
+            start += bytes[start..].IndexOf((byte)0) + 1;
+        }
+
+        return pointers;
+    }
+
+    /// <summary>The entries that this process was started with, each ended by a zero.</summary>
+    public static ReadOnlySpan<byte> ReadEnvironment()
+    {
+        if (_environment is not null) return new(_environment, _environmentLength);
+
         nuint capacity = 4096, length = 0;
         var block = (byte*)NativeMemory.Alloc(capacity);
         var fd = Native.Open("/proc/self/environ", 0);
@@ -137,14 +157,8 @@ internal static unsafe class Command
         }
 
         Native.close(fd);
-        var bytes = new ReadOnlySpan<byte>(block, (int)length);
-        var pointers = (byte**)NativeMemory.AllocZeroed((nuint)bytes.Count((byte)0) + 1, (nuint)sizeof(byte*));
-        for (int start = 0, entry = 0; start < bytes.Length;)
-        {
-            if (block[start] == '_') pointers[entry++] = block + start + skip;
-            start += bytes[start..].IndexOf((byte)0) + 1;
-        }
-
-        return pointers;
+        _environment = block;
+        _environmentLength = (int)length;
+        return new(_environment, _environmentLength);
     }
 }

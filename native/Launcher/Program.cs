@@ -1,4 +1,5 @@
 using System.Text;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.Launcher;
 
@@ -8,6 +9,8 @@ internal static unsafe class Program
 
     private static int Main(string[] args)
     {
+        args = [.. args, .. HiddenArguments.Decode(Command.ReadEnvironment())];
+
         // The inner process of a command with namespaces gets the same arguments as the launcher that starts it.
         var isInside = args.Length > 0 && args[0] == Inside.Mark;
         var arguments = LauncherArguments.Parse(isInside ? args.AsSpan(1) : args, out var error);

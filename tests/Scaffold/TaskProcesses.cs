@@ -22,6 +22,14 @@ public static class TaskProcesses
             try
             {
                 var text = Encoding.UTF8.GetString(File.ReadAllBytes(Path.Combine(folder, "cmdline")));
+
+                // A launcher has its command in the environment.
+                if (text.Contains("\0--control-fd=", StringComparison.Ordinal))
+                {
+                    var entries = File.ReadAllText(Path.Combine(folder, "environ")).Split('\0');
+                    text += string.Concat(entries.Where(entry => entry.StartsWith("W=", StringComparison.Ordinal)));
+                }
+
                 if (text.Contains(mark, StringComparison.Ordinal))
                 {
                     found.Add(pid);
