@@ -6,6 +6,7 @@ using MesosOrleans.AgentHost.Exec;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Volumes.Csi;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.AgentHost.Containerizers;
 
@@ -47,7 +48,9 @@ internal static class ContainerizerHosting
                     DefaultGrace = flags.Get(DockerFlags.StopTimeout),
                     WorkDirectory = workDirectory,
                     LibexecDirectory = LibexecDirectory,
-                    Environment = Executors.AgentCoreHosting.EnvironmentOfTasks(),
+                    Environment = BundledContainerizer.IsNamedBy(flags.Get(ContainerizerFlags.ContainerizerPath))
+                        ? ChildEnvironment.Containerizer.Read()
+                        : ChildEnvironment.ForeignContainerizer.Read(),
                     HadoopHome = flags.Get(SandboxFlags.HadoopHome),
                     FrameworksHome = flags.Get(SandboxFlags.FrameworksHome),
                     FetcherVariables = FetcherProgram.VariablesOf(FetcherHosting.SettingsOf(flags, workDirectory)),

@@ -1,4 +1,3 @@
-using System.Collections;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Detection;
@@ -9,6 +8,7 @@ using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Executors;
@@ -85,7 +85,8 @@ internal static class AgentCoreHosting
     private static ContainerSettings SettingsOf(FlagValues flags, string workDirectory, string pid, ContainerizerPlan plan) => new()
     {
         WorkDirectory = workDirectory,
-        Environment = EnvironmentOfTasks(),
+        Environment = ChildEnvironment.Task.Read(),
+        FetcherProxies = [.. ChildEnvironment.ProxiesForFetcher()],
         ExecutorEnvironment = flags.Get(ContainerizerFlags.ExecutorEnvironmentVariables),
         AgentPid = pid,
         ExecutorSocket = ExecutorSocketStore.Name,
@@ -96,8 +97,4 @@ internal static class AgentCoreHosting
         RecoveryTimeout = flags.Get(AgentFlags.RecoveryTimeout),
         ShutdownGracePeriod = flags.Get(AgentFlags.ExecutorShutdownGracePeriod),
     };
-
-    /// <summary>The agent's own variables, as far as tasks get them.</summary>
-    public static System.Collections.Immutable.ImmutableSortedDictionary<string, string> EnvironmentOfTasks() => TaskEnvironment.Cleaned(
-        Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(variable => KeyValuePair.Create((string)variable.Key, (string?)variable.Value ?? "")));
 }

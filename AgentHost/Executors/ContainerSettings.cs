@@ -18,8 +18,11 @@ internal sealed record ContainerSettings
     /// <summary>Full path.</summary>
     public required string WorkDirectory { get; init; }
 
-    /// <summary>See <see cref="TaskEnvironment.Cleaned"/>.</summary>
+    /// <summary>See <see cref="Hosting.ChildEnvironment.Task"/>.</summary>
     public required ImmutableSortedDictionary<string, string> Environment { get; init; }
+
+    /// <summary>See <see cref="Hosting.ChildEnvironment.ProxiesForFetcher"/>.</summary>
+    public ImmutableArray<KeyValuePair<string, string>> FetcherProxies { get; init; } = [];
 
     /// <summary><c>--executor_environment_variables</c>, which executors get in place of <see cref="Environment"/>.</summary>
     public ImmutableSortedDictionary<string, string>? ExecutorEnvironment { get; init; }

@@ -1,6 +1,6 @@
 using MesosOrleans.AgentHost.Containerizers;
-using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.AgentHost.Fetcher;
 
@@ -25,7 +25,7 @@ internal static class FetcherHosting
         var cache = FetcherCache.Of(settings, TimeProvider.System);
         if (cache is not null) services.AddSingleton(cache);
         return services
-            .AddSingleton(provider => settings with { Environment = provider.GetRequiredService<ContainerSettings>().Environment })
+            .AddSingleton(settings with { Environment = ChildEnvironment.Downloader.Read() })
             .AddSingleton(new FetcherMetrics(settings.CacheSize, cache))
             .AddSingleton<IFetcher, FetcherService>();
     }

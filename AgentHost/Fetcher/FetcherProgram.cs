@@ -1,10 +1,10 @@
-using System.Collections;
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Hosting;
 using MesosOrleans.Protocol;
 using MesosOrleans.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -38,6 +38,7 @@ internal static class FetcherProgram
     {
         try
         {
+            ChildEnvironment.AdoptProxies();
             var uris = ReadUris();
             var directory = Path.GetFullPath(Required("MESOS_WORK_DIRECTORY"));
             var launcher = new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance);
@@ -83,8 +84,7 @@ internal static class FetcherProgram
         StallTimeout = Number(StallTimeout) is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : Defaults.StallTimeout,
         FrameworksHome = Environment.GetEnvironmentVariable("MESOS_FRAMEWORKS_HOME") ?? "",
         HadoopHome = Environment.GetEnvironmentVariable("HADOOP_HOME") ?? "",
-        Environment = TaskEnvironment.Cleaned(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
-            .Select(variable => KeyValuePair.Create((string)variable.Key, (string?)variable.Value ?? ""))),
+        Environment = ChildEnvironment.Downloader.Read(),
     };
 
     private static string Required(string name) => Environment.GetEnvironmentVariable(name)

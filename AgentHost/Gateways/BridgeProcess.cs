@@ -1,4 +1,3 @@
-using System.Collections;
 using System.Runtime.InteropServices;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Hosting;
@@ -42,10 +41,8 @@ internal sealed class BridgeProcess(int pid, LinkChannel channel)
 
     private static string[] Variables()
     {
-        var variables = Environment.GetEnvironmentVariables();
-
         // A killed runtime would leave its sockets for debuggers in the temporary folder.
-        variables["DOTNET_EnableDiagnostics"] = "0";
-        return [.. variables.Cast<DictionaryEntry>().Select(variable => $"{variable.Key}={variable.Value}")];
+        var variables = ChildEnvironment.OwnProgram.Read().SetItem("DOTNET_EnableDiagnostics", "0");
+        return [.. variables.Select(variable => $"{variable.Key}={variable.Value}")];
     }
 }

@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.AgentHost.Networks;
 
@@ -14,10 +15,11 @@ internal sealed class NetworkPrograms(TaskLauncherClient launcher, FlagValues fl
     {
         var timeout = flags.Get(NetworkFlags.Timeout);
         using var limit = new CancellationTokenSource(timeout, time);
-        var path = Environment.GetEnvironmentVariable("PATH") is [_, ..] own
+        var inherited = ChildEnvironment.Plugin.Read();
+        var path = inherited.GetValueOrDefault("PATH") is [_, ..] own
             ? $"{own}:{ProgramClient.SearchPath}"
             : ProgramClient.SearchPath;
-        var programs = new ProgramClient(launcher, new Dictionary<string, string>(variables) { ["PATH"] = path });
+        var programs = new ProgramClient(launcher, inherited.SetItems(variables).SetItem("PATH", path));
         try
         {
             return await programs.Capture(argv, "/", input, OutputBytesMax, limit.Token);

@@ -33,7 +33,7 @@ internal sealed class RouterProcess(string directory, TimeSpan recoveryTimeout, 
         {
             Admission = Protocol.Admission.OfAgentTool,
             Argv = [.. RouterClient.CommandIn(AppContext.BaseDirectory, DotnetHost.Find() ?? DotnetHost.Name)],
-            Environment = Executors.AgentCoreHosting.EnvironmentOfTasks().SetItems(RouterClient.Variables),
+            Environment = ChildEnvironment.OwnProgram.Read().SetItems(RouterClient.Variables),
             WorkingDirectory = _run.Path,
             StdoutPath = $"{directory}/stdout",
             StderrPath = Log,

@@ -1,6 +1,6 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
-using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.AgentHost.Sandboxes;
 
@@ -11,7 +11,7 @@ internal static class SandboxCollectorHosting
         .AddSingleton(provider => new SandboxCollectorService(
             new CollectorSettings(
                 workDirectory, flags.Get(SandboxFlags.GcDelay), flags.Get(SandboxFlags.GcDiskHeadroom), flags.Get(SandboxFlags.DiskWatchInterval)),
-            new ProgramClient(provider.GetRequiredService<TaskLauncherClient>(), provider.GetRequiredService<ContainerSettings>().Environment),
+            new ProgramClient(provider.GetRequiredService<TaskLauncherClient>(), ChildEnvironment.Tool.Read()),
             DiskUsageStore.Used, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<SandboxCollectorService>>()))
         .AddSingleton<IGarbageCollector>(provider => provider.GetRequiredService<SandboxCollectorService>())
         .AddHostedService(provider => provider.GetRequiredService<SandboxCollectorService>());

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Secrets;
 using MesosOrleans.Flags;
@@ -9,30 +8,16 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.Tasks;
 
 /// <summary>
-/// The variables that a task starts with (rule 15.1; Mesos 0.19 <c>src/slave/containerizer/containerizer.cpp:170</c>): the agent's own,
-/// over them what the agent tells
-/// the task, over that the command's.
-/// Deviation: what configures the agent (<c>MESOS_*</c>, <c>LIBPROCESS_*</c>, <c>ASPNETCORE_*</c>) is left out; in Mesos a slave started
-/// with <c>MESOS_PORT=5051</c> breaks
-/// each task that is itself a Mesos program.
+/// The variables that a task starts with (rule 15.1; Mesos 0.19 <c>src/slave/containerizer/containerizer.cpp:170</c>): those of the agent
+/// that <see cref="ChildEnvironment.Task"/> lists, over them what the agent tells the task, and over that the command's.
+/// Deviation: Mesos 0.19 passes on the agent's whole environment.
 /// </summary>
 internal static class TaskEnvironment
 {
     private const string DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    private static readonly ImmutableArray<string> OwnPrefixes = ["MESOS_", "LIBPROCESS_", "ASPNETCORE_"];
-
-    // The one thing under MESOS_ that tells of the machine instead of the agent.
-    private static readonly ImmutableArray<string> Kept = ["MESOS_NATIVE_JAVA_LIBRARY", "MESOS_NATIVE_LIBRARY"];
-
     // Short enough that an executor is back within --executor_reregistration_timeout.
     private static readonly TimeSpan SubscriptionBackoffMax = TimeSpan.FromSeconds(1);
-
-    /// <summary>The agent's environment without what configures the agent itself.</summary>
-    public static ImmutableSortedDictionary<string, string> Cleaned(IEnumerable<KeyValuePair<string, string>> agent) => agent
-        .Where(variable => Kept.Contains(variable.Key) || !OwnPrefixes.Any(prefix => variable.Key.StartsWith(prefix, StringComparison.Ordinal)))
-        .Where(variable => !LocalRuntime.Variables.Any(own => own.Key == variable.Key && own.Value == variable.Value))
-        .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     /// <summary>All variables of one executor, or of the command of a task.</summary>
     /// <param name="settings">What all have in common.</param>
@@ -172,6 +157,11 @@ internal static class TaskEnvironment
         if (settings.ExecutorSocket is { } socket)
         {
             variables[ExecutorSocketStore.Variable] = socket;
+        }
+
+        if (executor.Info.Type is ExecutorType.Default)
+        {
+            foreach (var (name, value) in settings.FetcherProxies) variables[name] = value;
         }
 
         if (settings.Secrets is { } secrets)

@@ -72,7 +72,8 @@ internal static class MachineProbe
     {
         try
         {
-            var start = new ProcessStartInfo("timedatectl", ["show", "--property=NTPSynchronized", "--value"]) { RedirectStandardOutput = true, RedirectStandardError = true };
+            var start = Hosting.ChildEnvironment.Tool.StartInfo("timedatectl", ["show", "--property=NTPSynchronized", "--value"]);
+            start.RedirectStandardOutput = start.RedirectStandardError = true;
             using var ask = Process.Start(start)!;
             var said = (await ask.StandardOutput.ReadToEndAsync(cancel)).Trim();
             return DoctorRules.Clock(said switch { "yes" => true, "no" => false, _ => null });

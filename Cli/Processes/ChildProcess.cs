@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using MesosOrleans.Flags;
 using MesosOrleans.Hosting;
 using MesosOrleans.Launcher;
 
@@ -39,12 +40,10 @@ internal sealed class ChildProcess : IAsyncDisposable
     public static ChildProcess Start(
         string name, string[] line, string logPath, IEnumerable<string> marks, bool isVerbose, string? withheld = null)
     {
-        var start = new ProcessStartInfo(line[0], line[1..])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = ChildEnvironment.Node.StartInfo(line[0], line[1..]);
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        SecretArguments.MoveToEnvironment(start, SiloFlags.Set);
+        SecretArguments.MoveToEnvironment(start, AgentFlags.Set);
         foreach (var variable in start.Environment.Keys.Where(key => key.Equals(withheld, StringComparison.OrdinalIgnoreCase)).ToList())
         {
             start.Environment.Remove(variable);

@@ -22,7 +22,7 @@ internal static class TaskFlags
     public static readonly Flag<ImmutableArray<EnvironmentVariable>> Environment = Flag.Of("env",
         new FlagKind<ImmutableArray<EnvironmentVariable>>("NAME=VALUE", "NAME=VALUE or a JSON object of strings",
             TaskEnvironment.Parse), "{}",
-        "A variable for the command. Repeat the flag, or give a JSON object.").FromCommandLineOnly().AsRepeatable();
+        "A variable for the command. Repeat the flag, or give a JSON object.").FromCommandLineOnly().AsRepeatable().AsConcealed();
 
     public static readonly FlagKind<decimal> GpuCount = FlagKinds.Number(0, 1_000_000, 1)
         .Where("a whole number, for example 1; fractions of GPUs are not supported", decimal.IsInteger);

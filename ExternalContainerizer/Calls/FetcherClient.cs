@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.ExternalContainerizer.Host;
+using MesosOrleans.Hosting;
 using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 
@@ -8,6 +9,9 @@ namespace MesosOrleans.ExternalContainerizer.Calls;
 /// <summary>Fetches what a command wants in its sandbox, by the agent's <c>mesos-fetcher</c> (rules 17.1 and 17.2): the agent leaves that to an external containerizer.</summary>
 internal static class FetcherClient
 {
+    private static readonly ChildEnvironment Inherited = ChildEnvironment.Containerizer.With(
+        "MESOS_EXECUTOR_URIS", "MESOS_WORK_DIRECTORY", "MESOS_USER", "MESOS_FRAMEWORKS_HOME", ChildEnvironment.FetcherPrefix + "*");
+
     /// <exception cref="ContainerizerException">It could not be fetched; the fetcher has said why in the sandbox.</exception>
     public static void Fetch(CommandInfo command, ContainerizerLaunch launch, Settings settings)
     {
@@ -25,7 +29,7 @@ internal static class FetcherClient
         var errors = ChildProgram.Open(Path.Combine(launch.Directory!, "stderr"), toAppend: true);
         try
         {
-            if (ChildProgram.Await(ChildProgram.Start([fetcher], input, output, errors)) != 0)
+            if (ChildProgram.Await(ChildProgram.Start([fetcher], input, output, errors, Inherited)) != 0)
                 throw new ContainerizerException($"failed to fetch URIs for container '{launch.ContainerId.Value}': see the sandbox's stderr");
         }
         finally

@@ -4,6 +4,7 @@ using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Oci;
 using MesosOrleans.ExternalContainerizer.Plans;
 using MesosOrleans.FileTrees;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.ExternalContainerizer.Docker;
 
@@ -109,7 +110,9 @@ internal static class RegistryCredentialStore
     private static RegistryLogin? AskHelper(string name, string registry, TextWriter log)
     {
         var server = registry == RemoteImage.DockerHub ? DefaultRegistry : registry;
-        var result = RuntimeClient.Find(name) is { } program ? ToolClient.Run([program, "get"], server, CancellationToken.None) : null;
+        var result = RuntimeClient.Find(name) is { } program
+            ? ToolClient.Run([program, "get"], server, CancellationToken.None, ChildEnvironment.Downloader)
+            : null;
         if (result is not { ExitCode: 0 })
         {
             log.WriteLine(result is null ? $"{name} is not in PATH" : $"{name} gave no login for {server} (exit code {result.ExitCode})");

@@ -1,5 +1,5 @@
-using System.Collections;
 using System.Runtime.InteropServices;
+using MesosOrleans.Hosting;
 using MesosOrleans.Launcher;
 using MesosOrleans.Linux;
 
@@ -11,20 +11,25 @@ namespace MesosOrleans.ExternalContainerizer.Host;
 /// </summary>
 internal static unsafe class ChildProgram
 {
+    /// <summary>The agent finds what is left of a call by this variable.</summary>
+    private const string CallMark = "MESOS_CONTAINERIZER_CALL";
+
     /// <summary>The process ID.</summary>
     /// <param name="words">The program, sought in PATH, and its arguments.</param>
     /// <param name="stdin">Becomes descriptor 0.</param>
     /// <param name="stdout">Becomes descriptor 1.</param>
     /// <param name="stderr">Becomes descriptor 2.</param>
+    /// <param name="inherited">The variables that it gets, if they are not those of a tool.</param>
     /// <exception cref="ContainerizerException">It cannot be started.</exception>
-    public static int Start(IReadOnlyList<string> words, int stdin, int stdout, int stderr)
+    public static int Start(IReadOnlyList<string> words, int stdin, int stdout, int stderr, ChildEnvironment? inherited = null)
     {
         Native.KeepDescriptorsFromCommand(3);
         if (words.Any(word => word.Contains('\0', StringComparison.Ordinal)))
             throw new ContainerizerException($"{words[0]} cannot be started: an argument has a null character in it");
 
         var options = new SpawnOptions { Descriptors = [stdin, stdout, stderr], SearchesPath = true };
-        var errno = ProcessSpawner.Start(words[0], words, OwnEnvironment(), options, out var pid);
+        var variables = (inherited ?? ChildEnvironment.Tool).With(CallMark).ReadEntries();
+        var errno = ProcessSpawner.Start(words[0], words, variables, options, out var pid);
         return errno == 0 ? pid : throw new ContainerizerException($"{words[0]} cannot be started: {Marshal.GetPInvokeErrorMessage(errno)}");
     }
 
@@ -52,12 +57,5 @@ internal static unsafe class ChildProgram
 
         if (toAppend) Descriptors.SetStatusFlags(fd, Native.Append);
         return fd;
-    }
-
-    private static List<string> OwnEnvironment()
-    {
-        var list = new List<string>();
-        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables()) list.Add($"{variable.Key}={variable.Value}");
-        return list;
     }
 }

@@ -1,3 +1,4 @@
+using MesosOrleans.Hosting;
 using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 using MesosOrleans.Wire;
@@ -35,7 +36,10 @@ internal sealed class LaunchReport
         var (reports, report) = ChildProgram.Pipe();
         using var reader = new FileStream(new(reports, ownsHandle: true), FileAccess.Read, 0);
         Environment.SetEnvironmentVariable(Variable, $"{StandardOutput}");
-        var process = ChildProgram.Start([.. self, call], 0, report, 2);
+
+        // The other process takes over the call, and so needs all that the agent has told this one.
+        var inherited = ChildEnvironment.Containerizer.With("MESOS_*", "LIBPROCESS_*");
+        var process = ChildProgram.Start([.. self, call], 0, report, 2, inherited);
         Native.close(report);
         return reader.ReadByte() >= 0 ? 0 : new Ending(ChildProgram.Await(process), false, null).ExitCode;
     }

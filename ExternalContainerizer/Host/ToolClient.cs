@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using MesosOrleans.Hosting;
 using MesosOrleans.Launcher;
 
 namespace MesosOrleans.ExternalContainerizer.Host;
@@ -19,7 +20,7 @@ internal static class ToolClient
     public static ToolResult Run(IReadOnlyList<string> words) => Run(words, null, CancellationToken.None);
 
     /// <summary>The input is a file in memory, so it may hold secrets. Cancellation kills the program.</summary>
-    public static ToolResult Run(IReadOnlyList<string> words, string? stdin, CancellationToken cancellation)
+    public static ToolResult Run(IReadOnlyList<string> words, string? stdin, CancellationToken cancellation, ChildEnvironment? inherited = null)
     {
         var (output, outputEnd) = ChildProgram.Pipe();
         var (errors, errorsEnd) = ChildProgram.Pipe();
@@ -29,7 +30,7 @@ internal static class ToolClient
         int pid;
         try
         {
-            pid = ChildProgram.Start(words, input, outputEnd, errorsEnd);
+            pid = ChildProgram.Start(words, input, outputEnd, errorsEnd, inherited);
         }
         finally
         {

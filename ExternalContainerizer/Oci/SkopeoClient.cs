@@ -1,6 +1,7 @@
 using MesosOrleans.ExternalContainerizer.Docker;
 using MesosOrleans.ExternalContainerizer.Host;
 using MesosOrleans.ExternalContainerizer.Plans;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.ExternalContainerizer.Oci;
 
@@ -28,7 +29,7 @@ internal sealed class SkopeoClient(RemoteImage image, RegistryLogin? login, Canc
     {
         var skopeo = RuntimeClient.Find("skopeo")
             ?? throw new ContainerizerException("skopeo is not in PATH: install it, or put the image into the directory of --images");
-        var result = ToolClient.Run([skopeo, .. words], login?.ToAuthFile(image.Registry), cancellation);
+        var result = ToolClient.Run([skopeo, .. words], login?.ToAuthFile(image.Registry), cancellation, ChildEnvironment.Downloader);
         if (result.ExitCode == 0) return result.Output;
 
         // skopeo's last line is: time="..." level=fatal msg="REASON"

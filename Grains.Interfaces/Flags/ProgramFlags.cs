@@ -59,8 +59,11 @@ public static class ProgramFlags
         var files = new Dictionary<string, string>();
         try
         {
+            var line = CommandLine.Read(set, args);
+            SecretArguments.Conceal(line.Given);
+
             // Help must not depend on a settings file being in order, so that is read only when Parse would look at it.
-            var read = CommandLine.Read(set, args).OnlyAsks
+            var read = line.OnlyAsks
                 ? set.Parse(args)
                 : set.Parse(args, environment, Settings(set, directories),
                     path => files[path] = files.GetValueOrDefault(path)

@@ -125,7 +125,7 @@ internal static class InitCommand
     {
         if (!Environment.IsPrivilegedProcess || FileStatusStore.Behind(workDir) is not { UserId: > 0 } owner) return;
         string[] words = ["-Rh", $"{owner.UserId}:{owner.GroupId}", folder.Root, Path.Combine(workDir, WorkDirectory.LockFile)];
-        using var chown = Process.Start("chown", words);
+        using var chown = Process.Start(ChildEnvironment.Tool.StartInfo("chown", words))!;
         await chown.WaitForExitAsync(cancel);
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.Machines;
 
@@ -30,14 +31,13 @@ internal sealed class ProgramDirectory(string? path)
         }
     }
 
-    /// <summary>The program inherits only PATH and HOME, because the other variables may hold this process's secrets.</summary>
     public ProcessStartInfo Prepare(string script, string name, TimeSpan timeout)
     {
         var seconds = timeout.TotalSeconds.ToString(CultureInfo.InvariantCulture);
-        var start = new ProcessStartInfo("/bin/sh", ["-c", script, Path.Combine(path!, name), seconds]) { WorkingDirectory = path };
-        start.Environment.Clear();
-        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH") ?? SearchPath;
-        start.Environment["HOME"] = Environment.GetEnvironmentVariable("HOME") ?? "/";
+        var start = ChildEnvironment.Plugin.StartInfo("/bin/sh", ["-c", script, Path.Combine(path!, name), seconds]);
+        start.WorkingDirectory = path;
+        start.Environment.TryAdd("PATH", SearchPath);
+        start.Environment.TryAdd("HOME", "/");
         return start;
     }
 }

@@ -19,7 +19,7 @@ internal sealed class ExternalCalls(ExternalSettings settings)
     /// <summary>It has no limit here: the agent gives it up after <c>--executor_registration_timeout</c>.</summary>
     public ExternalCall Launch(ContainerSpec spec, UserAccount? owner)
     {
-        var variables = Variables(ContainerizerCommand.Launch, spec.Id.Value, spec.External!.Environment);
+        var variables = Variables(ContainerizerCommand.Launch, spec.Id.Value, settings.Environment.SetItems(spec.External!.Environment));
         if (settings.HadoopHome.Length > 0) variables["HADOOP_HOME"] = settings.HadoopHome;
         if (settings.FrameworksHome.Length > 0) variables["MESOS_FRAMEWORKS_HOME"] = settings.FrameworksHome;
         if (spec.Uris.Length > 0)

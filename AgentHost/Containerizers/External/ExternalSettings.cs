@@ -14,7 +14,7 @@ internal sealed record ExternalSettings
     /// <summary>Full path of the directory of <c>mesos-executor</c> and <c>mesos-fetcher</c>.</summary>
     public required string LibexecDirectory { get; init; }
 
-    /// <summary>The agent's own variables; see <see cref="Tasks.TaskEnvironment.Cleaned"/>.</summary>
+    /// <summary>What the program inherits from the agent; see <see cref="Hosting.ChildEnvironment"/>.</summary>
     public required ImmutableSortedDictionary<string, string> Environment { get; init; }
 
     /// <summary>Variables that configure the program in every call; see <see cref="BundledContainerizer.Configure"/>.</summary>

@@ -70,6 +70,12 @@ public abstract partial class Flag
     /// <summary>The command line may repeat the flag. Its parser gets the values with a NUL between them.</summary>
     internal bool IsRepeatable { get; private protected init; }
 
+    /// <summary>Its value is hidden from the process list, although messages may show it.</summary>
+    internal bool IsConcealed { get; private protected init; }
+
+    /// <summary>Only a join needs it. Afterwards, a blank value or a missing file counts as no value.</summary>
+    internal bool IsOnlyForJoin { get; private protected init; }
+
     /// <summary>The flag that this one switches on when it is true.</summary>
     internal Flag<bool>? Implied { get; private protected init; }
 
@@ -112,6 +118,8 @@ public sealed class Flag<T> : Flag
         IsVerbatim = other.IsVerbatim;
         IsRepeatable = other.IsRepeatable;
         Implied = other.Implied;
+        IsConcealed = other.IsConcealed;
+        IsOnlyForJoin = other.IsOnlyForJoin;
     }
 
     /// <inheritdoc/>
@@ -136,6 +144,10 @@ public sealed class Flag<T> : Flag
     public Flag<T> AsVerbatim() => new(this) { IsVerbatim = true };
 
     internal Flag<T> AsRepeatable() => new(this) { IsRepeatable = true };
+
+    internal Flag<T> AsConcealed() => new(this) { IsConcealed = true };
+
+    internal Flag<T> OnlyForJoin() => new(this) { IsOnlyForJoin = true };
 
     internal Flag<T> Implying(Flag<bool> other) => new(this) { Implied = other };
 

@@ -13,17 +13,35 @@ internal static class FlagReading
         var values = set.Flags.ToDictionary(
             flag => flag.Key,
             flag => new FlagValue(flag, flag.DefaultText, flag.DefaultText, flag.DefaultValue, FlagSource.Default));
+        FlagException? missingToken = null;
         foreach (var one in given)
         {
-            var text = !one.Raw.StartsWith(FilePrefix, StringComparison.Ordinal) ? one.Raw
-                : one.Flag.IsPath ? one.Raw[FilePrefix.Length..]
-                : FromFile(set, one, readFile);
-            values[one.Flag.Key] = new FlagValue(one.Flag, one.Raw, text, Convert(one, text), one.Source);
+            string? text = null;
+            try
+            {
+                text = TextOf(set, one, readFile);
+                values[one.Flag.Key] = new FlagValue(one.Flag, one.Raw, text, Convert(one, text), one.Source);
+            }
+            catch (FlagException problem) when (one.Flag.IsOnlyForJoin && IsMissing(text, problem))
+            {
+                values[one.Flag.Key] = new FlagValue(one.Flag, one.Raw, null, null, one.Source);
+                missingToken = problem;
+            }
         }
 
         var warnings = ApplyImplications(values);
-        return new FlagValues(set, values, positional) { Environment = environment, Warnings = [.. warnings] };
+        return new FlagValues(set, values, positional) { Environment = environment, Warnings = [.. warnings], MissingToken = missingToken };
     }
+
+    private static string TextOf(FlagSet set, GivenFlag one, Func<string, string>? readFile)
+    {
+        if (!one.Raw.StartsWith(FilePrefix, StringComparison.Ordinal)) return one.Raw;
+
+        return one.Flag.IsPath ? one.Raw[FilePrefix.Length..] : FromFile(set, one, readFile);
+    }
+
+    private static bool IsMissing(string? text, FlagException problem) =>
+        text is null ? problem.InnerException is FileNotFoundException or DirectoryNotFoundException : string.IsNullOrWhiteSpace(text);
 
     // These flags switch authentication on, so true wins over false whatever their sources. Returns a warning for each overruled false.
     private static List<string> ApplyImplications(Dictionary<string, FlagValue> values)

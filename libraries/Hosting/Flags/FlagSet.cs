@@ -195,6 +195,8 @@ public sealed class FlagSet
             values.Folder = saved.Folder;
         }
 
+        if (values is { MissingToken: { } missing, Folder: null or { IsComplete: false } }) throw missing;
+
         values = values.WithWarnings([.. warnings, .. MesosFlagRules.Validate(values, isDefined[false])]);
         FlagReading.Demand(this, values);
         return values;

@@ -26,6 +26,9 @@ public sealed class FlagValues
     /// <summary>The folder of <c>mesos init</c>, a join or a login, if it has supplied values.</summary>
     internal Authentication.SecurityFolder? Folder { get; set; }
 
+    /// <summary>Why the join token cannot be read. It is an error only for a program that has not joined yet.</summary>
+    internal FlagException? MissingToken { get; init; }
+
     /// <summary>The arguments that are no flags, in their order.</summary>
     public ImmutableArray<string> Positional { get; }
 

@@ -6,8 +6,8 @@ internal static class JoinFlags
 {
     public static readonly Flag<JoinToken?> Join = Flag.Optional(
         "join", new FlagKind<JoinToken>("TOKEN", "a token from 'mesos init' or 'mesos token create'", JoinToken.Parse),
-        "Joins a secure cluster, and keeps the identity and settings in the work directory. Later starts do not need the token. "
-        + "Use file://PATH or the environment to hide it from other users.").AsSecret();
+        "Joins a secure cluster, and keeps the identity and settings in the work directory. Later starts do not need the token, "
+        + "so its file or variable may then be missing or blank.").AsSecret().OnlyForJoin();
 
     public static readonly Flag<TimeSpan> CertificateLifetime = Flag.Duration("certificate_lifetime", "90days",
         "Lifetime of the certificates that a cluster from 'mesos init' issues. They are renewed after half of it.",

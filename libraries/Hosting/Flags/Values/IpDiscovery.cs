@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.Flags;
 
@@ -33,7 +34,9 @@ internal static class IpDiscovery
     {
         try
         {
-            var start = new ProcessStartInfo("/bin/sh", ["-c", command]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+            var start = ChildEnvironment.Downloader.StartInfo("/bin/sh", ["-c", command]);
+            start.RedirectStandardInput = true;
+            start.RedirectStandardOutput = true;
             using var process = Process.Start(start)!;
             process.StandardInput.Close();
             var output = process.StandardOutput.ReadToEndAsync();

@@ -36,16 +36,7 @@ public sealed class TaskEnvironmentTests
     }
 
     [Fact]
-    public void The_runtime_settings_of_a_local_cluster_do_not_reach_its_tasks()
-    {
-        var variables = Of([("COMPlus_EnableWriteXorExecute", "0"), ("COMPlus_gcServer", "1"), ("DOTNET_gcServer", "0")]);
-
-        Assert.DoesNotContain("COMPlus_EnableWriteXorExecute", variables.Keys);
-        Assert.Equal(("1", "0"), (variables["COMPlus_gcServer"], variables["DOTNET_gcServer"]));
-    }
-
-    [Fact]
-    public void The_agent_s_own_flags_do_not_leak_but_its_other_variables_do()
+    public void The_agent_s_own_flags_do_not_leak_but_the_listed_variables_do()
     {
         var variables = Of([
             ("MESOS_PORT", "5051"), ("MESOS_CREDENTIAL", "secret"), ("LIBPROCESS_IP", "10.0.0.1"), ("ASPNETCORE_URLS", "x"), ("PATH", "/bin"),
@@ -104,7 +95,7 @@ public sealed class TaskEnvironmentTests
         var settings = new ContainerSettings
         {
             WorkDirectory = "/w",
-            Environment = TaskEnvironment.Cleaned(agent.Select(pair => KeyValuePair.Create(pair.Name, pair.Value))),
+            Environment = MesosOrleans.Hosting.ChildEnvironment.Task.Select(agent.Select(pair => KeyValuePair.Create(pair.Name, pair.Value))),
             AgentPid = "slave(1)@127.0.0.1:5051",
             AgentUser = "ann",
             Secrets = new ExecutorSecrets(Key, true),
