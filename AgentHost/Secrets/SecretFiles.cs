@@ -59,7 +59,8 @@ internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
         {
             Task = spec.External.Task is { } command ? command with { Container = container } : null,
             Executor = spec.External.Executor with { Container = container },
-            Environment = spec.External.Environment.SetItem(TaskSecrets.DirectoryVariable, own),
+            Environment = spec.External.Environment.SetItem(TaskSecrets.DirectoryVariable, own)
+                .SetItem(TaskSecrets.NamesVariable, string.Join('=', SecretNames(task))),
         };
         return spec with { Container = container, External = request };
     }
@@ -74,6 +75,14 @@ internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
         }
 
         File.CreateSymbolicLink(Path.Combine(directory, Path.GetFileName(path)), target);
+    }
+
+    /// <summary>A template may be filled with a secret, so its variable counts too.</summary>
+    private static IEnumerable<string> SecretNames(TaskInfo task)
+    {
+        EnvironmentVariable[] variables = [.. task.Command?.Environment ?? [], .. task.Executor?.Command.Environment ?? []];
+        var secret = variables.Where(variable => variable.Secret is not null).Select(variable => variable.Name);
+        return secret.Concat((task.Setup?.Templates ?? []).Select(template => template.Key));
     }
 
     private static void Write(string path, byte[] value, bool isForAll = false)

@@ -39,6 +39,7 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         var name = DockerRequest.NameOf(plan.Id);
         var entry = self.RunsInImages ? self.Path : null;
         var request = DockerRequest.Of(plan, image.Config ?? new ImageConfig(), entry);
+        if (entry is not null) request = SecretVariables.Withhold(request, plan);
 
         // The tag may move to another image after the check.
         if (plan.GainsNoPrivileges) request = request with { Image = image.Id };

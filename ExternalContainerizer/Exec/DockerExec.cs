@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -37,14 +38,15 @@ internal sealed class DockerExec(DockerEngineClient engine, string containerId) 
     {
         var container = await Ask(_container + "/json");
         var arguments = container["Args"]!.AsArray().Select(word => (string)word!);
-        var chdir = ChdirCommand.PrefixIn([(string)container["Path"]!, .. arguments]);
+        ImmutableArray<string> first = [(string)container["Path"]!, .. arguments];
+        string[] words = [.. SecretVariables.PrefixIn(first, request.Variables), .. ChdirCommand.PrefixIn(first), .. request.Words];
         var created = await Ask(_container + "/exec", new JsonObject
         {
             ["AttachStdin"] = true,
             ["AttachStdout"] = true,
             ["AttachStderr"] = true,
             ["Tty"] = request.HasTerminal,
-            ["Cmd"] = new JsonArray([.. chdir.Concat(request.Words).Select(word => JsonValue.Create(word))]),
+            ["Cmd"] = new JsonArray([.. words.Select(word => JsonValue.Create(word))]),
             ["Env"] = new JsonArray([.. request.Variables.Select(variable => JsonValue.Create(variable))]),
         });
         var exec = "/exec/" + (string)created["Id"]!;

@@ -43,7 +43,7 @@ internal static class EnterProgram
     /// <summary>Makes a descriptor another name of an open file.</summary>
     public static void Duplicate(int from, int to) => Native.dup2(from, to);
 
-    private static int Become(ReadOnlySpan<string> command)
+    public static int Become(ReadOnlySpan<string> command)
     {
         var errno = ProcessSpawner.Become(command[0], command.ToArray());
         Complain($"cannot execute {command[0]}: {Marshal.GetPInvokeErrorMessage(errno)}");

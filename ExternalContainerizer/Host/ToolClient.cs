@@ -20,7 +20,8 @@ internal static class ToolClient
     public static ToolResult Run(IReadOnlyList<string> words) => Run(words, null, CancellationToken.None);
 
     /// <summary>The input is a file in memory, so it may hold secrets. Cancellation kills the program.</summary>
-    public static ToolResult Run(IReadOnlyList<string> words, string? stdin, CancellationToken cancellation, ChildEnvironment? inherited = null)
+    public static ToolResult Run(
+        IReadOnlyList<string> words, string? stdin, CancellationToken cancellation, ChildEnvironment? inherited = null)
     {
         var (output, outputEnd) = ChildProgram.Pipe();
         var (errors, errorsEnd) = ChildProgram.Pipe();

@@ -23,6 +23,10 @@ internal static unsafe partial class Native
     [LibraryImport("libc")]
     public static partial int setenv(byte* name, byte* value, int overwrite);
 
+    /// <summary>Unlike .NET's method, this changes the environment that an exec passes on.</summary>
+    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void SetVariable(string name, string value, int overwrite = 1);
+
     [LibraryImport("libc")]
     public static partial int unsetenv(byte* name);
 

@@ -9,6 +9,9 @@ internal static class TaskSecrets
     /// <summary>Tells a containerizer program of a private directory in memory, which may hold <see cref="RegistryLoginFile"/>.</summary>
     public const string DirectoryVariable = "MESOS_SECRETS_DIRECTORY";
 
+    /// <summary>Tells a containerizer which of the task's variables may hold a secret. The names are joined by "=".</summary>
+    public const string NamesVariable = "MESOS_SECRET_VARIABLES";
+
     public const string RegistryLoginFile = "registry-login.json";
 
     /// <summary>Allocates nothing, because every launch asks.</summary>

@@ -64,6 +64,15 @@ public sealed class SecretTests(TestRegistry registry, DockerEngine engine)
         foreach (var needle in new[] { _marker, Password }.SelectMany(Spellings))
             Assert.Empty(places.Where(one => one.Value.AsSpan().IndexOf(Encoding.UTF8.GetBytes(needle)) >= 0).Select(one => one.Key));
         Assert.Equal($"{_marker}\n{_marker}", await _mesos.Run($"exec {task} -- busybox sh -c 'echo $KEY; busybox cat {path}'"));
+        if (kind == "docker")
+        {
+            Assert.Contains($"KEY={_marker}", await _mesos.Run($"exec {task} -- busybox cat /proc/1/environ"), StringComparison.Ordinal);
+            await using var inspect = TestShell.Start("""export DOCKER_HOST="unix://$1"; docker inspect $(docker ps -q)""", engine.Socket);
+            Assert.Equal(0, await inspect.Exit());
+            Assert.Contains("MESOS_TASK_ID=", inspect.Printed, StringComparison.Ordinal);
+            Assert.DoesNotContain(_marker, inspect.Printed, StringComparison.Ordinal);
+        }
+
         await _mesos.Run("service stop db");
         await Eventually.Holds("the agent has erased the values", () => Directory.GetFileSystemEntries(_mesos.SecretsDir) is []);
     }
