@@ -39,6 +39,11 @@ public sealed class NetworkDefaultsTests
         // The exporter builds its own client, for the collector that the operator names.
         ["OpenTelemetryBuilderOtlpExporterExtensions.UseOtlpExporter"] = ["ExportHosting"],
 
+        // A child process would inherit every variable. The executor's own environment is its task's.
+        ["ProcessStartInfo..ctor"] = ["ChildEnvironment"],
+        ["Process.Start"] = ["ActionRunner", "ChildProcess", "InitCommand", "IpDiscovery", "MachineProbe"],
+        ["Environment.GetEnvironmentVariables"] = ["ChildEnvironment", "ProgramFlags", "Command", "NestedProcess"],
+
         ["HttpClientHandler..ctor"] = [],
         ["HttpClientFactoryServiceCollectionExtensions.AddHttpClient"] = [],
         ["WebClient..ctor"] = [],
@@ -54,7 +59,7 @@ public sealed class NetworkDefaultsTests
     };
 
     [Fact]
-    public void TLS_settings_and_HTTP_clients_are_built_in_one_place()
+    public void TLS_settings_HTTP_clients_and_the_environments_of_children_are_built_in_one_place()
     {
         var allowed = Users.SelectMany(member => member.Value.Select(type => $"{type} uses {member.Key}"));
 

@@ -75,7 +75,8 @@ internal sealed class ChildEnvironment
     public static ChildEnvironment OwnProgram { get; } = new([.. OfTools, .. OfDotnet], PassToTools);
 
     /// <summary>The bundled containerizer, which starts the fetcher, downloaders and tools, and hands nothing to a container.</summary>
-    public static ChildEnvironment Containerizer { get; } = new([.. OfTools, .. OfDotnet, .. OfDownloads, .. OfContainerizers], PassToTools);
+    public static ChildEnvironment Containerizer { get; } =
+        new([.. OfTools, .. OfDotnet, .. OfDownloads, .. OfContainerizers], PassToTools);
 
     /// <summary>A third party's containerizer may hand its whole environment to a task, so it gets no proxy and no cloud login.</summary>
     public static ChildEnvironment ForeignContainerizer { get; } = new([.. OfTasks, .. OfContainerizers], PassToTasks, PassToTools);
@@ -88,7 +89,7 @@ internal sealed class ChildEnvironment
     private static IEnumerable<KeyValuePair<string, string>> Own => Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
         .Select(variable => KeyValuePair.Create((string)variable.Key, (string?)variable.Value ?? ""));
 
-    /// <summary>The proxies without a login, under names that only the fetcher reads. A group's executor fetches as the task's user.</summary>
+    /// <summary>The proxies without a login, under names that only the fetcher reads. A group fetches as the task's user.</summary>
     public static IEnumerable<KeyValuePair<string, string>> ProxiesForFetcher() => Own
         .Where(variable => Proxies.Contains(variable.Key) && !variable.Value.Contains('@', StringComparison.Ordinal))
         .Select(variable => KeyValuePair.Create(FetcherPrefix + variable.Key, variable.Value));

@@ -227,7 +227,8 @@ public sealed class IsolationTests
     {
         await using var scene = new ContainerScene("posix/cpu");
         var environment = new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin", ["LD_PRELOAD"] = "", ["A"] = "b" };
-        var container = await scene.Launch(scene.Spec("tr '\\0' '\\n' < /proc/$PPID/environ | grep -v ^W=; echo $A") with { Environment = environment });
+        var spec = scene.Spec("tr '\\0' '\\n' < /proc/$PPID/environ | grep -v ^W=; echo $A");
+        var container = await scene.Launch(spec with { Environment = environment });
         await container.Ended;
         Assert.Equal(["A=b", "LD_PRELOAD=", "PATH=/usr/bin:/bin", "b"], scene.Output(container).Split('\n')[..^1].Select(line => line.TrimStart('_')).Order(StringComparer.Ordinal));
         Assert.All(scene.Output(container).Split('\n')[..3], line => Assert.StartsWith("_", line, StringComparison.Ordinal));

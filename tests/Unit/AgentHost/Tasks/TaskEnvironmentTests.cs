@@ -1,5 +1,6 @@
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.Hosting;
 using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Unit.AgentHost.Executors;
 using Xunit;
@@ -95,7 +96,7 @@ public sealed class TaskEnvironmentTests
         var settings = new ContainerSettings
         {
             WorkDirectory = "/w",
-            Environment = MesosOrleans.Hosting.ChildEnvironment.Task.Select(agent.Select(pair => KeyValuePair.Create(pair.Name, pair.Value))),
+            Environment = ChildEnvironment.Task.Select(agent.Select(pair => KeyValuePair.Create(pair.Name, pair.Value))),
             AgentPid = "slave(1)@127.0.0.1:5051",
             AgentUser = "ann",
             Secrets = new ExecutorSecrets(Key, true),
