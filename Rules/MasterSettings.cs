@@ -37,6 +37,9 @@ public sealed record MasterSettings
 
     public bool RootSubmissions { get; init; } = true;
 
+    /// <summary><c>--default_user</c>, or null.</summary>
+    public string? DefaultUser { get; init; }
+
     /// <summary>Agents of other regions than this one's are remote.</summary>
     internal Protocol.DomainInfo? Domain { get; init; }
 

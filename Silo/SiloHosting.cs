@@ -194,6 +194,7 @@ internal static class SiloHosting
             FiltersGpuResources = flags.Get(DomainFlags.FilterGpuResources),
             WholeGpuMachines = flags.Get(GpuHeadroomFlag.Share),
             RootSubmissions = flags.Get(SiloFlags.RootSubmissions),
+            DefaultUser = flags.Get(SiloFlags.DefaultUser),
             MaxOpenPerClient = flags.Get(ProcessFlags.MaxOpenPerClient),
             Roles = (roles.IsEmpty ? weights.Keys : roles).Append("*").Distinct().ToDictionary(role => role, role => weights.GetValueOrDefault(role, 1)),
             PublishesFrameworkMetrics = flags.Get(SiloFlags.PublishPerFrameworkMetrics),

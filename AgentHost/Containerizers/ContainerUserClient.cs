@@ -15,7 +15,7 @@ internal static class ContainerUserClient
         {
             throw new ContainerizerException(
                 $"it must run as the user '{user}', but the agent runs as '{Environment.UserName}' and cannot switch users; "
-                + "run the agent as root, or with --switch_user=false");
+                + "run the agent as root, or with --switch_user=false, or give the silo --default_user");
         }
 
         return UserAccountClient.Find(user)

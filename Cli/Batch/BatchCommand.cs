@@ -38,7 +38,7 @@ internal static class BatchCommand
         var watch = System.Diagnostics.Stopwatch.StartNew();
         var wanted = BatchFlags.WantedBy(values);
         var role = values.Get(ExecuteFlags.Role);
-        var framework = new FrameworkInfo { Name = values.Get(BatchFlags.Name), Role = role, User = values.Get(ExecuteFlags.User) ?? "" };
+        var framework = new FrameworkInfo { Name = values.Get(BatchFlags.Name), Role = role };
         framework = framework with
         {
             Capabilities = Tasks.TaskFlags.CapabilitiesFor(wanted),
@@ -54,6 +54,8 @@ internal static class BatchCommand
             : new PlainProgress(Console.Error, lines.Length, TimeProvider.System);
         using var master = new MasterHttp(values);
         using var sandboxes = new Sandboxes(master);
+
+        framework = framework with { User = await OwnUser.Find(values, master, cancel) };
 
         // Disposed at the end, also by Ctrl-C: that tears the framework down, which kills what runs.
         await using var scheduler = await HttpSchedulerClient.Subscribe(master, framework, cancel);

@@ -94,7 +94,8 @@ internal sealed class StoredBatch(ServiceSession session, ImmutableArray<BatchLi
         if (_values.IsGiven(ExecuteFlags.Role)) job["role"] = _values.Get(ExecuteFlags.Role);
 
         // An attached batch runs as its submitter. A team's member gets the team's user from the silo, and an image has its own.
-        var isOwnUser = session.Master.Credential is null && !_values.IsGiven(TaskFlags.Image);
+        // Root gets the cluster's default.
+        var isOwnUser = session.Master.Credential is null && !_values.IsGiven(TaskFlags.Image) && !Environment.IsPrivilegedProcess;
         job["user"] = _values.Get(ExecuteFlags.User) ?? (isOwnUser ? Environment.UserName : null);
         return job;
     }

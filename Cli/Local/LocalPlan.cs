@@ -20,8 +20,12 @@ internal sealed class LocalPlan(FlagValues values, string workDir)
         $"--work_dir={Path.Combine(workDir, "silo")}",
         $"--port={values.Get(LocalFlags.Port).ToString(CultureInfo.InvariantCulture)}",
         .. CredentialPath is null ? Array.Empty<string>() : [$"--credentials={CredentialPath}"],
+        // The cluster is its owner's, and so is work that names no user.
+        .. values.IsGiven(SiloFlags.DefaultUser) ? Array.Empty<string>() : [$"--default_user={OwnerName}"],
         .. values.Forward(SiloFlags.Set, "work_dir", "port", "ip_discovery_command"),
     ];
+
+    private static string OwnerName => Environment.UserName is [_, ..] name ? name : "root";
 
     private bool KeepsTasks => values.IsGiven(AgentFlags.KillTasksOnExit) && !values.Get(AgentFlags.KillTasksOnExit);
 

@@ -42,7 +42,7 @@ internal static class ExecuteCommand
             var framework = new FrameworkInfo
             {
                 Name = task.Name,
-                User = values.Get(ExecuteFlags.User) ?? "",
+                User = HasImage(task) ? values.Get(ExecuteFlags.User) ?? "" : await OwnUser.Find(values, master, limit.Token),
                 Role = values.Get(ExecuteFlags.Role),
                 Checkpoint = values.Get(ExecuteFlags.Checkpoint),
                 Capabilities = TaskFlags.CapabilitiesFor(task.Resources + (task.Executor?.Resources ?? default)),
@@ -76,6 +76,10 @@ internal static class ExecuteCommand
             return ExitCodes.TimedOut;
         }
     }
+
+    /// <summary>In root's task, an image runs as its own user.</summary>
+    private static bool HasImage(TaskInfo task) => task.Command?.Container is not null
+        || (task.Container ?? task.Executor?.Container) is { Docker: not null } or { Mesos.Image: not null };
 
     private static bool NamesImage(string[] args)
     {

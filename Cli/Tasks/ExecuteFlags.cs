@@ -21,7 +21,8 @@ internal static class ExecuteFlags
         Flag.Of("role", FlagKinds.Word, "*", "Role to subscribe with. The task uses the role's reservations first.").FromCommandLineOnly();
 
     public static readonly Flag<string?> User =
-        Flag.Optional("user", FlagKinds.Word, "Unix user to run as. The default is your own.").FromCommandLineOnly();
+        Flag.Optional("user", FlagKinds.Word, "Unix user to run as. The default is your own. For root it is the silo's --default_user, or "
+            + "else nobody.").FromCommandLineOnly();
 
     public static readonly Flag<TimeSpan?> KillAfter = Flag.OptionalValue("kill_after",
         FlagKinds.Duration(TimeSpan.Zero, TimeSpan.FromDays(49), TimeSpan.FromMinutes(10)),

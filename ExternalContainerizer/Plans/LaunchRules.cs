@@ -46,7 +46,7 @@ internal static class LaunchRules
             Image = ImageOf(command, container, settings),
             Environment = Environment(launch, command, variable),
             // That of the agent's message is another matter: see TaskUserRules.
-            User = launch.User is null ? command.User : null,
+            User = launch.User is null && !UsesImageUser(command) ? command.User : null,
             Network = launch.TaskInfo is null ? "host" : null,
             NetworkDirectory = variable(ContainerNetworks.Variable),
             OwnPorts = PortsOf(resources).RemoveAll(port => $"{port}" == variable(ContainerSupport.RouterPortVariable)),
@@ -74,6 +74,9 @@ internal static class LaunchRules
         id.Value.Length is > 0 and <= IdLengthMax && char.IsAsciiLetterOrDigit(id.Value[0]) && id.Value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? id.Value
             : throw new ContainerizerException($"container ID '{id.Value}': expected 1 to {IdLengthMax} letters, digits, '-', '_' and '.', beginning with a letter or digit");
+
+    private static bool UsesImageUser(CommandInfo command) =>
+        command.Environment.Any(variable => variable.Name == ContainerSupport.ImageUserVariable);
 
     private static ProcessRequest RequestOf(ContainerizerLaunch launch)
     {

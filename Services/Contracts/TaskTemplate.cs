@@ -99,6 +99,13 @@ internal sealed record TaskTemplate
     [Id(25)]
     public ImmutableArray<string> Aliases { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>The author has named no user, so <see cref="User"/> is root, and an image runs as its own <c>USER</c>.</summary>
+    [Id(26)]
+    public bool UsesImageUser { get; init; }
+
+    /// <summary>The user as a document shows it.</summary>
+    public string? NamedUser => UsesImageUser ? null : User;
+
     /// <summary>Whether a silo of release 0.2.0 would drop a part of this.</summary>
     public bool NeedsSetup => RelativeUses.Length + Templates.Length + Files.Length + Mounts.Length + Aliases.Length > 0
         || GroupNames is not null || Ports.Any(port => port.IsTunnel);

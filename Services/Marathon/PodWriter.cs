@@ -16,7 +16,7 @@ internal static class PodWriter
             ("containers", pod.Containers.ToJson(container => Write(service, container))),
             ("volumes", pod.Volumes.ToJson(volume => Write(service, volume))),
             ("networks", TaskWriter.WriteNetworks(task.Container)),
-            ("user", task.User),
+            ("user", task.NamedUser),
             ("role", task.Role),
             ("environment", TaskWriter.WriteEnvironment(task, task.Env)),
             ("secrets", SecretAliases.Write(task)),

@@ -12,7 +12,8 @@ internal static class TaskWriter
         var isHost = TaskNetworks.ModeOf(task.Container) == DockerNetwork.Host;
         var mapped = task.Ports.RemoveAll(port => port.IsTunnel);
         return Fields(
-            ("cmd", task.Cmd), ("args", task.Args.IsEmpty ? null : task.Args.ToJson(arg => arg)), ("user", task.User), ("role", task.Role),
+            ("cmd", task.Cmd), ("args", task.Args.IsEmpty ? null : task.Args.ToJson(arg => arg)), ("user", task.NamedUser),
+            ("role", task.Role),
             ("acceptedResourceRoles", task.AcceptedResourceRoles.IsEmpty ? null : task.AcceptedResourceRoles.ToJson(role => role)),
             ("cpus", task.Cpus), ("mem", task.Mem), ("disk", task.Disk), ("gpus", task.Gpus),
             ("resourceLimits", WriteLimits(task)),

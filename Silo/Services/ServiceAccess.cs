@@ -10,8 +10,15 @@ namespace MesosOrleans.Silo.Services;
 internal sealed class ServiceAccess(AuthenticationSettings authentication, AuthorizationService acls, MasterSettings settings)
     : IServiceAccess
 {
-    /// <summary>The scheduler's own user, as with Marathon and the SDK.</summary>
-    public string DefaultUser { get; } = Environment.UserName is { Length: > 0 } user ? user : FrameworkValidation.Root;
+    /// <summary>The user of a stored definition that names none. See <see cref="UnnamedUsers"/> for a new one.</summary>
+    public string DefaultUser { get; } =
+        settings.DefaultUser ?? (Environment.UserName is { Length: > 0 } user ? user : FrameworkValidation.Root);
+
+    /// <summary>Whether a submitted definition that names no user is given one.</summary>
+    public bool FillsUsers => settings.DefaultUser is null;
+
+    public bool MayUseRoot(string? principal, TaskTemplate task) =>
+        settings.RootSubmissions && Owns(principal, new() { User = FrameworkValidation.Root, Role = task.Role });
 
     public WorkOwner OwnerOf(TaskTemplate task) => OwnersOf(task).First();
 

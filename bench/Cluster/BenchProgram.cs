@@ -153,6 +153,7 @@ internal sealed class BenchProgram : IAsyncDisposable
     {
         var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true };
         start.Environment["MESOS_WORK_DIR"] = _workDir;
+        start.Environment["MESOS_DEFAULT_USER"] = Environment.UserName;
         start.Environment["DOTNET_STARTUP_HOOKS"] = string.Join(Path.PathSeparator, new[] { Environment.GetEnvironmentVariable("DOTNET_STARTUP_HOOKS"), _hook }.OfType<string>());
         start.ArgumentList.Add(Find(_project));
         foreach (var flag in _flags)

@@ -197,6 +197,9 @@ public sealed class TestProgram : IAsyncDisposable
         start.Environment["XDG_CONFIG_HOME"] = "/nonexistent";
         start.Environment["NO_COLOR"] = "1";
 
+        // The tasks of most tests use the test's own folders.
+        start.Environment["MESOS_DEFAULT_USER"] = Environment.UserName;
+
         // The script ./test finds leftover processes by TEST_RUN, and SlowClock preloads libfaketime.
         start.Environment["MESOS_PASS_TO_TASKS"] = "TEST_RUN,DOTNET_*";
         start.Environment["MESOS_PASS_TO_TOOLS"] = "TEST_RUN,DOTNET_*,LD_PRELOAD,FAKETIME*";

@@ -77,6 +77,7 @@ internal sealed class PodTaskBuilder(ServiceDefinition service, ServiceTask copy
         var template = container.Task with
         {
             User = container.Task.User ?? service.Task.User,
+            UsesImageUser = service.Task.UsesImageUser && container.Task.User is null,
 
             // The first of a name counts. Unlike an app's, the generated variables override the user's.
             Env = [.. Variables(container, id, labels), .. container.Task.Env, .. service.Task.Env],

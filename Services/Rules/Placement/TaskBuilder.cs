@@ -13,6 +13,7 @@ internal static partial class TaskBuilder
         var hasImage = ImageOf(task) is not null;
         EnvironmentVariable[] variables =
             [.. task.Env, .. extra, new("MESOS_TASK_ID", id.Value), new("HOST", placement.Offer.Hostname), .. PortVariables(ports)];
+        EnvironmentVariable[] imageUser = task.UsesImageUser && hasImage ? [new(ContainerSupport.ImageUserVariable, "true")] : [];
         return new()
         {
             Name = name,
@@ -27,7 +28,7 @@ internal static partial class TaskBuilder
                 Uris = task.Fetch,
                 // An image need not know the default user, which is also the framework's.
                 User = task.User ?? (hasImage ? null : defaultUser),
-                Environment = [.. variables.DistinctBy(variable => variable.Name)],
+                Environment = [.. variables.Concat(imageUser).DistinctBy(variable => variable.Name)],
             },
             Container = TaskNetworks.WithMappings(task.Container, ports),
             Labels = RoutedTasks.Labels(task.Labels, task, []),

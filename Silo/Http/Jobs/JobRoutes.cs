@@ -125,12 +125,13 @@ internal sealed class JobRoutes(MarathonRequest request)
     {
         var (id, task) = (definition.Id, definition.Task);
         if (_access.ValidateRole(task.Role) is { } error) throw MarathonException.Invalid(($"{path}/role", error));
+        var old = (await Read(id)).FirstOrDefault();
+        if (_access.FillsUsers) task = UnnamedUsers.Fill(task, old?.Definition.Task, _access.MayUseRoot(request.Principal, task));
         await request.Service<Security.SecretUse>().Validate(request.Principal, id, task);
         await request.Service<PatternTrial>().Run([(id, task)]);
         await Routes.RouteChecks.Validate(request, id, task, []);
         if (definition.RunsOnChange || !definition.Dependencies.IsEmpty) Routes.RouteChecks.DemandSetups(request, id);
         if (definition.NeedsQueue) QueueRoutes.DemandSupport(request);
-        var old = (await Read(id)).FirstOrDefault();
         if ((Denial(old?.Definition.Task ?? task) ?? Denial(task)) is { } denial) throw new MarathonException(403, denial);
 
         var refusals = await request.Service<SubmissionGate>().Judge([(id, task)]);

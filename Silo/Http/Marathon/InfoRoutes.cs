@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Http;
-using MesosOrleans.Silo.Services;
+using MesosOrleans.Services;
 using static MesosOrleans.Services.Marathon.MarathonJson;
 using static MesosOrleans.Silo.Http.Api.ApiRequest;
 
@@ -22,7 +22,7 @@ internal static class InfoRoutes
             ("frameworkId", view.FrameworkId ?? ""),
             ("marathon_config", Fields(
                 ("hostname", silo.Hostname), ("mesos_leader_ui_url", leader.ToString()), ("checkpoint", true),
-                ("mesos_user", request.Service<ServiceAccess>().DefaultUser), ("features", new JsonArray()))),
+                ("mesos_user", request.Service<MasterSettings>().DefaultUser ?? UnnamedUsers.Nobody), ("features", new JsonArray()))),
             ("http_config", Fields(($"{silo.Scheme}_port", silo.Port))), ("zookeeper_config", new JsonObject())));
     }
 

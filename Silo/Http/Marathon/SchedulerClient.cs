@@ -111,7 +111,7 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
     {
         for (var attempt = 1; ; attempt++)
         {
-            var change = await build() with
+            var change = await WithUsers(await build()) with
             {
                 Force = request.Flag("force", forceByDefault),
                 Principal = request.Principal,
@@ -132,6 +132,26 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
     {
         request.RefuseUnreadParameters();
         return Accepted(await command(_grain));
+    }
+
+    private async Task<ServiceChange> WithUsers(ServiceChange change)
+    {
+        var unnamed = change.Edits.Where(edit => edit.Definition is { Task.User: null }).Select(edit => edit.Id).ToList();
+        if (!_access.FillsUsers || unnamed.Count == 0) return change;
+
+        var stored = await ReadSome(unnamed);
+        ServiceEdit Fill(ServiceEdit edit, IEnumerable<Work> beside)
+        {
+            if (edit.Definition is not { Task.User: null } given) return edit;
+
+            var mayUseRoot = _access.MayUseRoot(request.Principal, given.Task);
+            return edit with { Definition = UnnamedUsers.Fill(given, stored.GetValueOrDefault(edit.Id)?.Definition, mayUseRoot, beside) };
+        }
+
+        // The holders of volumes follow the work that mounts them, so that work is filled first.
+        var services = change.Edits.Select(edit => Fill(edit, []).Definition).OfType<ServiceDefinition>().Select(Work.Of);
+        var work = services.Concat(change.Jobs.Select(job => Work.Of(job.Definition!))).ToList();
+        return change with { Edits = [.. change.Edits.Select(edit => Fill(edit, work))] };
     }
 
     private bool IsMeant(ServiceDefinition service) => service.IsPod == (isPod ?? service.IsPod);

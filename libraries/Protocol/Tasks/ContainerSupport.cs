@@ -6,6 +6,9 @@ namespace MesosOrleans.Protocol;
 /// </summary>
 internal static class ContainerSupport
 {
+    /// <summary>Among the variables of root's command, this makes the image's own user count.</summary>
+    public const string ImageUserVariable = "MESOS_IMAGE_USER";
+
     /// <summary>Tells a containerizer program the DNS server of a container that names none.</summary>
     public const string ResolverVariable = "MESOS_CONTAINER_RESOLVER";
 

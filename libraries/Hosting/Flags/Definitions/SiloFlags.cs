@@ -143,6 +143,10 @@ public static class SiloFlags
     internal static readonly Flag<int> MaxCompletedFrameworks = Flag.Integer("max_completed_frameworks", 50,
         "Number of ended frameworks that are listed. A silo keeps at least 50 in memory, so that event streams miss no end.");
 
+    internal static readonly Flag<string?> DefaultUser = Flag.Optional("default_user", FlagKinds.Word with { Placeholder = "USER" },
+        "Unix user of services and jobs that name none, also inside an image. Without this flag, a command runs as nobody, and an "
+        + "image as its own user.");
+
     internal static readonly Flag<int> MaxCompletedTasksPerFramework = Flag.Integer("max_completed_tasks_per_framework", 1000,
         "Number of ended tasks that are listed for a framework. A silo keeps at least 1000 in memory, to recognize repeated updates.");
 
@@ -156,7 +160,7 @@ public static class SiloFlags
         .. PartitionFlags.All, .. DomainFlags.OfSilo, GpuHeadroomFlag.Share,
         LowPriorityGc, .. MachineFlags.OfSilo, .. SecurityFlags.All, .. TlsFlags.All, .. LibprocessFlags.OfSilo,
         .. AcmeFlags.All, .. ZooKeeperFlags.All, JoinFlags.Join, JoinFlags.CertificateLifetime, JoinFlags.AgentsEnforceLimits,
-        JoinFlags.SiloNames, AuditFlags.Entries,
+        JoinFlags.SiloNames, AuditFlags.Entries, DefaultUser,
         .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework, PublishPerFrameworkMetrics,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)

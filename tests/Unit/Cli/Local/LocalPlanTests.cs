@@ -12,7 +12,8 @@ public sealed class LocalPlanTests
         var plan = Plan("--agents=2", "--port=0", "--work_dir=/elsewhere", "--ip=0.0.0.0", "--insecure", "--roles=ads", "--resources=cpus:4;mem:64", "--verbose");
         Assert.Equal(2, plan.Agents);
         Assert.Equal(
-            ["--work_dir=/w/silo", "--port=0", "--credentials=/w/local.credential", "--ip=0.0.0.0", "--roles=ads", "--insecure=true"],
+            ["--work_dir=/w/silo", "--port=0", "--credentials=/w/local.credential", $"--default_user={Environment.UserName}",
+                "--ip=0.0.0.0", "--roles=ads", "--insecure=true"],
             plan.SiloArguments);
         Assert.Equal(
             ["--master=127.0.0.1:7000", "--work_dir=/w/agent-2", "--port=0", "--hostname=127.0.0.1", "--registration_backoff_factor=0secs",
