@@ -52,6 +52,7 @@ internal static class AgentHosting
         var startedAt = TimeProvider.System.GetUtcNow();
         using var end = new AgentEnd { KillsTasks = flags.Get(AgentFlags.KillTasksOnExit) };
         CheckpointCodecStore.Prepare();
+        flags = AgentDirectories.WithDefault(flags);
         try
         {
             var adoption = new AdoptionCommand(flags);
@@ -65,7 +66,7 @@ internal static class AgentHosting
 
             // The port first: a refusal leaves no directory behind.
             using var reserved = new PortReservation(flags.Get(AgentFlags.Ip), (AgentFlags.Port.Name, flags.Get(AgentFlags.Port)));
-            using var work = WorkDirectory.Take(flags.Get(AgentFlags.WorkDir), AgentFlags.WorkDir.Name);
+            using var work = AgentDirectories.Take(flags);
             if (flags.Folder is { } folder) await new AgentEnrollment(flags, folder).JoinIfNeeded();
             using var tls = TlsFlags.IdentityOf(flags);
             if (flags.Folder is not null) await new AgentEnrollment(flags, flags.Folder).RenewIfMoved(tls!, reserved.Ports[0]);

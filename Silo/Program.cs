@@ -68,7 +68,7 @@ try
     // The ports first: a refusal leaves no directory behind.
     using var ports = SiloAddresses.Reserve(flags);
     var addresses = SiloAddresses.Of(flags, ports);
-    WorkDirectory TakeWorkDir() => WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
+    WorkDirectory TakeWorkDir() => WorkDirectory.TakePrivate(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
     // A second process must not rewrite the certificate of the one that runs.
     using var lockedEarly = flags.Folder is null ? null : TakeWorkDir();
     var identity = SiloIdentity.Open(flags, addresses);

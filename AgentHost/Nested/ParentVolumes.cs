@@ -103,7 +103,7 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
     {
         if (!Environment.IsPrivilegedProcess) throw new IOException("this volume needs an agent that may mount; run it as root");
 
-        Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
+        Hosting.PrivateDirectory.CreatePassable(Path.GetDirectoryName(folder)!);
         Directory.CreateDirectory(folder, SecretVault.Private);
         MountCalls.MountTmpfs(folder, "mode=700,size=64k");
         if (user is not null) AccessControlList.Admit(folder, user.UserId, AccessControlList.Search);

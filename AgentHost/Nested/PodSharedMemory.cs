@@ -72,7 +72,7 @@ internal sealed partial class PodSharedMemory(ContainerSettings settings, ILogge
 
     private void Mount(string path, uint megabytes)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(_root)!);
+        Hosting.PrivateDirectory.CreatePassable(Path.GetDirectoryName(_root)!);
         Directory.CreateDirectory(_root, SecretVault.Private);
 
         // An engine that does not see the agent's mounts shares the directory below the tmpfs, and so does an agent that may not mount.

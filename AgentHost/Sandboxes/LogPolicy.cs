@@ -19,9 +19,11 @@ internal sealed record LogPolicy(LogRotation Default, string VariablePrefix = "C
         var limit = new LogLimit(size ?? MesosDefaultBytes, flags.Get(ContainerLogFlags.Files));
         var policy = new LogPolicy(new LogRotation(limit, limit));
         if (flags.Get(ContainerLogFlags.Modules) is { } modules) policy = policy.WithModules(modules);
-        if (size is not null || flags.Get(ContainerLogFlags.Logger) is not null) return policy;
-        return flags.IsGiven(ContainerLogFlags.Files) || flags.IsGiven(ContainerLogFlags.Modules)
-            ? throw new ContainerizerException("--container_log_files and --modules need --container_log_size or --container_logger")
+        if (flags.Get(ContainerLogFlags.Rotation)) return policy;
+
+        Flag[] settings = [ContainerLogFlags.Size, ContainerLogFlags.Files, ContainerLogFlags.Logger, ContainerLogFlags.Modules];
+        return Array.Find(settings, flags.IsGiven) is { } unused
+            ? throw new ContainerizerException($"--{unused.Name} has no effect with --no-container_log_rotation; remove one of them")
             : null;
     }
 

@@ -252,7 +252,7 @@ internal sealed partial class SandboxCollectorService(
             return;
         }
 
-        var said = Path.Combine(work, "gc.stderr");
+        var said = AgentDirectories.PrepareToolLog(Path.Combine(work, "gc.stderr"));
         string[] remove = ["rm", "-rf", "--one-file-system", "--", .. loose, _trash];
         var failure = await programs.Run(remove, work, "/dev/null", said, stop);
         if (failure is not null && !await RemoveAgain(remove, [.. loose, _trash], stop))

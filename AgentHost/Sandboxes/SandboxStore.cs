@@ -13,8 +13,8 @@ internal static class SandboxStore
     /// <summary>Makes the directory, which is its owner's alone, and points the link at it.</summary>
     public static void Create(SandboxPath sandbox, bool isLatest = true)
     {
-        // What it is in is for all: each user has to get through to his own.
-        Directory.CreateDirectory(sandbox.Runs);
+        // Each user has to get through to its own sandbox, and must not list the others.
+        Hosting.PrivateDirectory.CreatePassable(sandbox.Runs);
         Directory.CreateDirectory(sandbox.Directory, OwnersOnly);
         if (!isLatest) return;
         try

@@ -65,7 +65,7 @@ internal sealed class ResourceCheckpointFile(string workDirectory)
     {
         if (Directory.Exists(directory)) return;
         CreateDurably(Path.GetDirectoryName(directory)!);
-        Directory.CreateDirectory(directory);
+        Directory.CreateDirectory(directory, Hosting.PrivateDirectory.Passable);
         using var parent = DirectoryHandle.Open(Path.GetDirectoryName(directory)!);
         parent.Flush();
     }

@@ -47,7 +47,7 @@ internal sealed class VolumeLinks(string workDirectory)
         }
 
         var link = PathOf(sandbox, use) + (takesOwnership ? VolumeLink.OwnerSuffix : "");
-        Directory.CreateDirectory(Path.GetDirectoryName(link)!);
+        Hosting.PrivateDirectory.CreatePassable(Path.GetDirectoryName(link)!);
         using var parent = OpenParent(sandbox, names, creates: true, user);
         var last = RawName.Of(names[^1]);
         if (parent is null || parent.Contains(last))

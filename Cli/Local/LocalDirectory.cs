@@ -1,3 +1,5 @@
+using MesosOrleans.Hosting;
+
 namespace MesosOrleans.Cli.Local;
 
 /// <summary>Where a local cluster keeps its files; removed at the end only if it was made for this run.</summary>
@@ -15,14 +17,10 @@ internal sealed class LocalDirectory : IDisposable
     {
         if (wanted is null)
         {
-            var own = Directory.CreateTempSubdirectory("mesos-local-");
-            if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess)
-            {
-                // Root's agents run tasks as other users, who must reach their sandboxes and volumes.
-                own.CreateSubdirectory("silo").UnixFileMode = own.UnixFileMode;
-                own.UnixFileMode |= UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
-            }
+            var own = CreateOwn();
 
+            // Root's agents run tasks as other users, who must reach their sandboxes and volumes.
+            if (OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess) own.UnixFileMode = PrivateDirectory.Passable;
             return new LocalDirectory(own.FullName, isOwn: true);
         }
 
@@ -35,6 +33,26 @@ internal sealed class LocalDirectory : IDisposable
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             throw new CliException($"cannot write to --work_dir={wanted}: {problem.Message}; choose a directory that you can write to");
+        }
+    }
+
+    /// <summary>The system deletes old files in /tmp, so a cluster goes there only if its user has no other place.</summary>
+    private static DirectoryInfo CreateOwn()
+    {
+        const string Prefix = "mesos-local-";
+        var root = PrivateDirectory.StateRoot;
+        if (Environment.GetEnvironmentVariable("TMPDIR") is [_, ..] || !root.StartsWith('/'))
+            return Directory.CreateTempSubdirectory(Prefix);
+
+        try
+        {
+            var path = System.IO.Path.Combine(root, Prefix + Guid.NewGuid().ToString("N")[..8]);
+            PrivateDirectory.Create(path);
+            return new DirectoryInfo(path);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return Directory.CreateTempSubdirectory(Prefix);
         }
     }
 

@@ -11,7 +11,8 @@ internal static class LocalFlags
         Flag.Port("port", "5050", "The silo's HTTP port; 0 picks a free one. Agents always pick free ports.");
 
     public static readonly Flag<string?> WorkDir = Flag.Optional("work_dir", FlagKinds.Path,
-        "Directory for silo/, agent-N/ and their logs. Defaults to a temporary directory that is deleted on exit.");
+        "Directory for silo/, agent-N/ and their logs. Defaults to a new directory that is deleted on exit. It lies in TMPDIR if that is "
+        + "set, and else in ~/.local/state/mesos, or for root in /var/lib/mesos.");
 
     public static readonly Flag<bool> Verbose = Flag.Bool(
         "verbose", false, "Prints the silo's and agents' logs, prefixed with their names.").FromCommandLineOnly();

@@ -14,12 +14,12 @@ internal sealed class ChildProcess : IAsyncDisposable
     private static readonly TimeSpan LastWords = TimeSpan.FromSeconds(1);
 
     private readonly Process _process;
-    private readonly StreamWriter _log;
+    private readonly TextWriter _log;
     private readonly bool _isVerbose;
     private readonly Dictionary<string, TaskCompletionSource<string>> _marks;
     private readonly LineTail _tail = new(TailLines);
 
-    private ChildProcess(string name, Process process, StreamWriter log, IEnumerable<string> marks, bool isVerbose)
+    private ChildProcess(string name, Process process, TextWriter log, IEnumerable<string> marks, bool isVerbose)
     {
         (Name, _process, _log, _isVerbose) = (name, process, log, isVerbose);
         _marks = marks.ToDictionary(mark => mark, _ => new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously));
@@ -55,9 +55,11 @@ internal sealed class ChildProcess : IAsyncDisposable
         }
 
         start.Environment[ParentWatch.Variable] = "1";
-        var log = new StreamWriter(logPath, append: true) { AutoFlush = true };
+        var log = new LogFileWriter(logPath);
         try
         {
+            LogFileWriter.Restrict(logPath);
+            log.Write("");
             return new ChildProcess(name, Process.Start(start)!, log, marks, isVerbose);
         }
         catch

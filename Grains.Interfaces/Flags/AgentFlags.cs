@@ -36,9 +36,9 @@ public static class AgentFlags
         "Role for detected resources and for --resources entries without one.");
 
     /// <summary>Where sandboxes and <c>meta/</c> lie; created if missing.</summary>
-    public static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/tmp/mesos",
-        "Directory for sandboxes and checkpoints. Created if missing. Each agent needs its own. With --join, the default is "
-        + "/var/lib/mesos/agent for root, and ~/.local/state/mesos/agent for others.");
+    public static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/var/lib/mesos/agent",
+        "Directory for sandboxes and checkpoints. Created if missing. Each agent needs its own. For users other than root, the default "
+        + "is ~/.local/state/mesos/agent. An agent that has data in /tmp/mesos stays there.");
 
     internal static readonly Flag<string> SecretsDir = Flag.Of("secrets_dir", FlagKinds.Path, "/dev/shm",
         "Directory on a file system in memory, below which the secrets of running tasks are kept.");

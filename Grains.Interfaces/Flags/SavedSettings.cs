@@ -11,16 +11,12 @@ internal static class SavedSettings
     /// <summary>Apart from the user's settings, which silos and agents read too.</summary>
     public static SecurityFolder Login { get; } = new(Path.Combine(Path.GetDirectoryName(ProgramFlags.UserSettings)!, "login"));
 
-    /// <summary>The usual default is in /tmp, where a reboot would erase the agent's identity.</summary>
-    private static string AgentWorkDir => Environment.IsPrivilegedProcess
-        ? "/var/lib/mesos/agent"
-        : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".local/state/mesos/agent");
+    private static string AgentWorkDir => Path.Combine(Hosting.PrivateDirectory.StateRoot, "agent");
 
     public static FolderSettings? Find(FlagValues values) => values.Set.Name.Split(' ') switch
     {
         ["mesos", "silo"] => OfNode(values, JoinToken.Silo, values.GivenText("work_dir")),
-        ["mesos", "agent"] => OfNode(values, JoinToken.Agent,
-            values.GivenText("work_dir") ?? (values.IsGiven(JoinFlags.Join) || !values.IsGiven(AgentFlags.Master) ? AgentWorkDir : null)),
+        ["mesos", "agent"] => OfNode(values, JoinToken.Agent, values.GivenText("work_dir") ?? AgentWorkDir),
         ["mesos", "local" or "init" or "login" or "bench" or "migrate", ..] => null,
         ["mesos", ..] => OfTool(values) ?? OfLogin(values),
         _ => null,

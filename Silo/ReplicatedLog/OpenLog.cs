@@ -45,7 +45,7 @@ internal sealed class OpenLog : IAsyncDisposable
         if (Databases(flags) is { } databases)
             return OfDatabases(databases, flags.Get(SiloFlags.LogName), null);
 
-        var work = WorkDirectory.Take(flags.Get(LogFlags.WorkDir)!, LogFlags.WorkDir.Name);
+        var work = WorkDirectory.TakePrivate(flags.Get(LogFlags.WorkDir)!, LogFlags.WorkDir.Name);
         return await OfFile(RegistrarLogPlace.FileIn(work.Path), flags.Get(SiloFlags.LogName), work, cancellation);
     }
 

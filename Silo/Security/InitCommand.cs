@@ -41,7 +41,7 @@ internal static class InitCommand
                 + "--work_dir, or --force to make that cluster secure");
         }
 
-        using var work = WorkDirectory.Take(workDir, SiloFlags.WorkDir.Name);
+        using var work = WorkDirectory.TakePrivate(workDir, SiloFlags.WorkDir.Name);
         if (File.Exists(folder.ClusterKey))
         {
             throw new IOException($"{folder.Root} has a cluster key but no settings.json; put that file back, or move the folder away");

@@ -41,7 +41,7 @@ internal static class SiloSetup
     {
         if (flags.Get(JoinFlags.Join) is not { } token || !JoinClient.MustJoin(flags.Folder!, token)) return false;
         if (ValidatePort(flags) is { } problem) throw new JoinException(problem);
-        using var work = WorkDirectory.Take(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
+        using var work = WorkDirectory.TakePrivate(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
         var folder = flags.Folder!;
         var answer = await JoinClient.Join(token, folder, [$"{flags.Get(ProcessFlags.AdvertiseIp) ?? flags.Get(SiloFlags.Ip)}"], cancel);
         if (PrivateFile.ReadOrNull(folder.ClusterKey) is { } text)

@@ -29,7 +29,9 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
     {
         // An agent that has ended calls nobody.
         if (_isClosed) await Task.Delay(Timeout.InfiniteTimeSpan, CancellationToken.None);
-        var errors = call.Directory is { } sandbox ? Path.Combine(sandbox, ErrorsName) : settings.ErrorsFile;
+        var errors = call.Directory is { } sandbox
+            ? Path.Combine(sandbox, ErrorsName)
+            : AgentDirectories.PrepareToolLog(settings.ErrorsFile);
         ExternalProcessClient process;
         long said;
         try

@@ -98,7 +98,7 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
 
     private static void CreateFolder(CsiRecord record)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(FolderOf(record))!);
+        Hosting.PrivateDirectory.CreatePassable(Path.GetDirectoryName(FolderOf(record))!);
         Directory.CreateDirectory(FolderOf(record), SecretVault.Private);
     }
 

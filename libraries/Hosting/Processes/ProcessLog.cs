@@ -73,7 +73,9 @@ public static class ProcessLog
         var path = PathOf(directory, program);
         try
         {
-            Directory.CreateDirectory(directory);
+            PrivateDirectory.Create(directory);
+            EndedLogs.Trim(directory, program);
+            LogFileWriter.Restrict(path);
             var writer = new LogFileWriter(path);
             writer.Write("");
             return writer;

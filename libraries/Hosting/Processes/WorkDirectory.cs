@@ -48,6 +48,17 @@ public sealed class WorkDirectory : IDisposable
         }
     }
 
+    /// <summary>Takes a silo's directory, and closes it to other users.</summary>
+    /// <exception cref="WorkDirectoryException">It cannot be taken or closed.</exception>
+    internal static WorkDirectory TakePrivate(string path, string flag)
+    {
+        // A shared directory is refused before anything is put into it.
+        if (Directory.Exists(path)) PrivateDirectory.Restrict(path, PrivateDirectory.Closed);
+        var work = Take(path, flag);
+        PrivateDirectory.Restrict(work.Path, PrivateDirectory.Closed);
+        return work;
+    }
+
     /// <summary>Gives it back.</summary>
     public void Dispose() => _lock.Dispose();
 

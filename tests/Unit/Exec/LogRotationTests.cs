@@ -50,7 +50,8 @@ public sealed class LogRotationTests : IDisposable
         var rotation = policy.For(new Dictionary<string, string> { ["CONTAINER_LOGGER_MAX_STDOUT_SIZE"] = "2MB" });
 
         Assert.Equal(new LogRotation(new(2 << 20, 2), new(10 << 20, 9)), LogRotation.Parse(rotation.ToString()));
-        Assert.Null(PolicyOf());
+        Assert.Equal(new LogLimit(10 << 20, 4), PolicyOf()!.Default.Stdout);
+        Assert.Null(PolicyOf("--no-container_log_rotation"));
     }
 
     [Theory]

@@ -56,7 +56,7 @@ public sealed class ProgramSetsTests
             + "max_open_per_client=5000 port=5051 quiet=false recover=reconnect recovery_timeout=15mins "
             + "registration_backoff_factor=1secs resource_monitoring_interval=1secs strict=true "
             + "switch_user=true systemd_enable_support=true systemd_runtime_directory=/run/systemd/system "
-            + "version=false work_dir=/tmp/mesos",
+            + "version=false work_dir=/var/lib/mesos/agent",
             values);
     }
 
