@@ -12,6 +12,8 @@ internal static class LaunchRules
 {
     private const int IdLengthMax = 200;
 
+    private const string ListenVariable = "LIBPROCESS_IP";
+
     // What the agent tells an executor (rule 15.1 and the executor API). The rest of its environment configures the agent, or is a secret of it.
     private static readonly ImmutableArray<string> Handed =
     [
@@ -62,6 +64,7 @@ internal static class LaunchRules
         plan = settings.LegacyCommands ? plan with { WorkingDirectory = ContainerPlan.Sandbox } : WithImageRules(plan, launch, container);
         plan = RunOptions.Apply(plan, command.Container is { } old ? [.. old.Options] : []);
         plan = container is null ? plan : WithContainer(plan, container, resources);
+        plan = WithListenAddress(plan, variable(ListenVariable), settings);
         plan = WithSharedMemory(plan, variable(ContainerSupport.SharedMemoryVariable));
         plan = DeviceRules.Apply(plan, launch.Devices);
         var takesResolver = plan.Docker.Dns.IsEmpty && plan.Network?.Split(':')[0] is not ("none" or "container");
@@ -74,6 +77,15 @@ internal static class LaunchRules
         id.Value.Length is > 0 and <= IdLengthMax && char.IsAsciiLetterOrDigit(id.Value[0]) && id.Value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')
             ? id.Value
             : throw new ContainerizerException($"container ID '{id.Value}': expected 1 to {IdLengthMax} letters, digits, '-', '_' and '.', beginning with a letter or digit");
+
+    /// <summary>A container on one of Docker's own networks does not have the agent's address, and listens on all of its own.</summary>
+    private static ContainerPlan WithListenAddress(ContainerPlan plan, string? ofAgent, Settings settings)
+    {
+        if (ofAgent is null || plan.Environment.ContainsKey(ListenVariable)) return plan;
+
+        var isOnHost = plan.Network == "host" || (plan.Network is null && settings.ChosenBackend == BackendKind.Oci);
+        return plan with { Environment = plan.Environment.Add(ListenVariable, isOnHost ? ofAgent : "0.0.0.0") };
+    }
 
     private static bool UsesImageUser(CommandInfo command) =>
         command.Environment.Any(variable => variable.Name == ContainerSupport.ImageUserVariable);
@@ -122,8 +134,6 @@ internal static class LaunchRules
             if (variable(name) is { } value) variables[name] = Inside(value, launch.Directory!);
         }
 
-        // An executor shares the host's network. A task may not, and libmesos in it could not listen on the agent's address.
-        if (launch.TaskInfo is null && variable("LIBPROCESS_IP") is { } ip) variables["LIBPROCESS_IP"] = ip;
         variables["MESOS_DIRECTORY"] = variables["MESOS_SANDBOX"] = ContainerPlan.Sandbox;
         if (launch.TaskInfo is { } task) variables["MESOS_TASK_ID"] = task.TaskId.Value;
         foreach (var (name, value) in command.Environment.Select(given => (given.Name, given.Value))) variables[name] = value;

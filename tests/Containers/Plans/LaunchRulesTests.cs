@@ -178,12 +178,21 @@ public sealed class LaunchRulesTests
         Assert.Contains(id, Launches.Refusal(Launches.OfTask(Launches.Command("true")) with { ContainerId = new(id) }), StringComparison.Ordinal);
 
     [Fact]
-    public void Only_an_executor_is_told_where_libmesos_listens()
+    public void Executors_and_tasks_are_told_an_address_on_which_they_can_listen()
     {
         var (command, ip) = (Launches.Command("true"), ("LIBPROCESS_IP", "10.0.0.7"));
 
         Assert.Equal("10.0.0.7", Launches.Plan(Launches.OfExecutor(command), null, ip).Environment["LIBPROCESS_IP"]);
-        Assert.DoesNotContain("LIBPROCESS_IP", Launches.Plan(Launches.OfTask(command), null, ip).Environment.Keys);
+        Assert.Equal("10.0.0.7", AddressOn(DockerNetwork.Host));
+        Assert.Equal("0.0.0.0", AddressOn(DockerNetwork.Bridge));
+
+        string AddressOn(DockerNetwork network)
+        {
+            var launch = Launches.OfTask(command);
+            var container = new ContainerInfo { Type = ContainerType.Docker, Docker = new() { Image = "app", Network = network } };
+            launch = launch with { TaskInfo = launch.TaskInfo! with { Container = container } };
+            return Launches.Plan(launch, null, ip).Environment["LIBPROCESS_IP"];
+        }
     }
 
     [Fact]
