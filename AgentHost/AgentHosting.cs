@@ -71,7 +71,9 @@ internal static class AgentHosting
             using var tls = TlsFlags.IdentityOf(flags);
             if (flags.Folder is not null) await new AgentEnrollment(flags, flags.Folder).RenewIfMoved(tls!, reserved.Ports[0]);
             adoption.Run(ResourcesOf(flags, work.Path, gpus));
-            using var limits = DefaultLimits.Apply(flags, work.Path, AgentEnrollment.ClusterEnforcesLimits(flags.Folder));
+            var images = DefaultImageRuntime.Apply(flags, work.Path);
+            if (images.Warning is not null) await Console.Error.WriteLineAsync($"{flags.Set.Name}: {images.Warning}");
+            using var limits = DefaultLimits.Apply(images.Flags, work.Path, AgentEnrollment.ClusterEnforcesLimits(flags.Folder));
             flags = limits.Flags;
             foreach (var warning in limits.Warnings) await Console.Error.WriteLineAsync($"{flags.Set.Name}: {warning}");
             using var log = new EarlyLog();

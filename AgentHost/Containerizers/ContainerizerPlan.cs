@@ -77,7 +77,7 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
 
         refusal = NeedsImage(command, container)
             ? "ContainerInfo is not supported: this agent has no containerizer for images; "
-                + "start it with --containerizers=docker,mesos or --image_providers=docker"
+                + "it needs root, the packages runc and skopeo or else Docker, and no --containerizers=mesos"
             : HasMesos ? Lacking(container)
             : "the task names no image; name one, or start the agent with --default_container_image";
         return null;

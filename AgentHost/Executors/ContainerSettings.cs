@@ -77,6 +77,7 @@ internal sealed record ContainerSettings
         var executor = start.Executor;
         var command = executor.Info.Command;
         var outlives = Checkpoint && executor.Framework.Info.Checkpoint;
+        var container = executor.IsCommand ? start.Task.Container : executor.Info.Container;
         return new ContainerSpec
         {
             Id = executor.Container,
@@ -94,9 +95,9 @@ internal sealed record ContainerSettings
             User = UserOf(executor),
             Resources = start.Resources,
             Limits = start.Limits,
-            Container = executor.IsCommand ? start.Task.Container : executor.Info.Container,
+            Container = container,
             CommandContainer = command.Container,
-            External = HasExternal ? ExternalOf(executor, start.Task) : null,
+            External = HasImage(command, container) ? ExternalOf(executor, start.Task) : null,
             Logs = Logs,
             Uses = Routing.RouteLabels.UsesOf(executor.Framework.Info, start.Task),
             SecretsOf = start.Task.Secrets is null ? null : start.Task,

@@ -3,6 +3,7 @@ using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Listings;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
+using MesosOrleans.Hosting;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Doctor;
@@ -12,7 +13,8 @@ internal static class DoctorCommand
 {
     private static readonly Flag<int> AgentPort = Flag.Port("agent_port", "5051", "Port of the agent's HTTP endpoints.").FromCommandLineOnly();
 
-    private static readonly Flag<string> WorkDir = Flag.Of("work_dir", FlagKinds.Path, "/tmp/mesos", "Work directory to check.");
+    private static readonly Flag<string> WorkDir = Flag.Of(
+        "work_dir", FlagKinds.Path, "/var/lib/mesos", "Work directory to check. For other users than root, ~/.local/state/mesos.");
 
     private static readonly Flag<string?> Master =
         Flag.Text("master", "Comma-separated HOST:PORT of silos to check for readiness, clock skew and the path to their agents.");
@@ -51,15 +53,16 @@ internal static class DoctorCommand
             await MachineProbe.Port("agent", ip, values.Get(AgentPort), tls, cancel),
             MachineProbe.Name(
                 values.Folder is null ? ProcessFlags.AdvertisedName(values) : values.Get(ProcessFlags.Hostname) ?? $"{ip}", ip),
-            MachineProbe.Disk(values.Get(WorkDir)),
+            MachineProbe.Disk(values.IsGiven(WorkDir) ? values.Get(WorkDir) : PrivateDirectory.StateRoot),
             await MachineProbe.Clock(cancel),
-            await MachineProbe.Containers(cancel),
+            DoctorRules.Containers(ImageRuntimes.Find(dockerSocket: null)),
             MachineProbe.VolumePrograms(),
         ];
         if (OperatingSystem.IsLinux())
         {
             findings.Add(MachineProbe.Cgroups());
             findings.AddRange(MachineProbe.Limits());
+            findings.AddRange(InstallationChecks.Run());
         }
 
         if (tls?.Files.Current is { } files)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MesosOrleans.Hosting;
 
 namespace MesosOrleans.Cli.Doctor;
 
@@ -49,15 +50,15 @@ internal static class DoctorRules
                     "run the agent as root for --isolation=cgroups/cpu,cgroups/mem");
     }
 
-    /// <summary>What can run containers with an image.</summary>
-    /// <param name="docker">The version of the Docker engine that answers; null: none.</param>
-    /// <param name="runtimes">The OCI runtimes in the PATH.</param>
-    public static Finding Containers(string? docker, IReadOnlyCollection<string> runtimes) => (docker, runtimes.Count) switch
+    /// <summary>What a root agent would run images with.</summary>
+    public static Finding Containers(ImageRuntimes installed) => installed switch
     {
-        (not null, _) => new Finding("containers", Verdict.Good, $"Docker {docker} answers"),
-        (null, > 0) => new Finding("containers", Verdict.Good, $"no Docker engine answers; {string.Join(", ", runtimes)} can run OCI images"),
+        { Best: ImageRuntime.Docker } => new Finding("containers", Verdict.Good, "the Docker engine runs images"),
+        { Best: ImageRuntime.Oci, HasSkopeo: true } => new Finding("containers", Verdict.Good, $"{installed.OciRuntime} runs images"),
+        { Best: ImageRuntime.Oci } => new Finding(
+            "containers", Verdict.Warning, $"{installed.OciRuntime} runs images, but nothing can pull them", "install skopeo and zstd"),
         _ => new Finding("containers", Verdict.Warning, "no Docker engine answers, and the PATH has no runc or crun",
-            "tasks with an image cannot run; install docker.io or runc, then run 'mesos-external-containerizer check'"),
+            $"tasks with an image cannot run; {ImageRuntimes.Install}"),
     };
 
     /// <param name="missing">Those of restic and rsync that the PATH lacks.</param>

@@ -14,7 +14,6 @@ namespace MesosOrleans.Cli.Doctor;
 internal static class MachineProbe
 {
     private const string CgroupRoot = "/sys/fs/cgroup";
-    private static readonly string[] OciRuntimes = ["runc", "crun"];
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public static async Task<Finding> Port(string name, IPAddress ip, int port, TlsIdentity? tls, CancellationToken cancel)
@@ -59,13 +58,6 @@ internal static class MachineProbe
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
         string[] programs = ["restic", "rsync"];
         return DoctorRules.VolumePrograms([.. programs.Where(name => !folders.Any(folder => File.Exists(Path.Combine(folder, name))))]);
-    }
-
-    public static async Task<Finding> Containers(CancellationToken cancel)
-    {
-        var runtimes = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Append("/usr/sbin").Distinct()
-            .SelectMany(folder => OciRuntimes.Where(name => File.Exists(Path.Combine(folder, name)))).Distinct().ToList();
-        return DoctorRules.Containers(await DockerVersion(cancel), runtimes);
     }
 
     public static async Task<Finding> Clock(CancellationToken cancel)
@@ -157,28 +149,6 @@ internal static class MachineProbe
         }
 
         return null;
-    }
-
-    private static async Task<string?> DockerVersion(CancellationToken cancel)
-    {
-        const string socketPath = "/var/run/docker.sock";
-        using var handler = HttpClients.Direct();
-        handler.ConnectCallback = async (_, stop) =>
-        {
-            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(socketPath), stop);
-            return new NetworkStream(socket, ownsSocket: true);
-        };
-        using var http = HttpClients.Create(handler, Patience);
-        try
-        {
-            using var version = System.Text.Json.JsonDocument.Parse(await http.GetStringAsync(new Uri("http://docker/version"), cancel));
-            return version.RootElement.GetProperty("Version").GetString();
-        }
-        catch (Exception problem) when (problem is HttpRequestException or System.Text.Json.JsonException || (problem is TaskCanceledException && !cancel.IsCancellationRequested))
-        {
-            return null;
-        }
     }
 
     private static long Limit(string[] limits, string name, int column)

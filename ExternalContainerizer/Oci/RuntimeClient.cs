@@ -52,6 +52,9 @@ internal sealed class RuntimeClient(string program, string stateFolder)
         while (true)
         {
             var containers = Directory.Exists(stateFolder) ? Directory.GetDirectories(stateFolder) : [];
+            // Every agent asks at its start, and most have no container.
+            if (containers.Length == 0) return [];
+
             var result = ToolClient.Run(Words("list", "--format", "json"));
             if (result.ExitCode == 0) return JsonSerializer.Deserialize(result.Output, OciJson.Default.OciStateArray) ?? [];
 

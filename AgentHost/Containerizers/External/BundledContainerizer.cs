@@ -20,13 +20,17 @@ internal static class BundledContainerizer
     /// <summary>Whether an agent with this <c>--containerizer_path</c> calls the bundled program.</summary>
     public static bool IsNamedBy(string? command) => string.IsNullOrWhiteSpace(command) || command.Contains(Name, StringComparison.Ordinal);
 
+    /// <summary>The program's path, or null if it is not installed.</summary>
+    public static string? Find(string agentDirectory) =>
+        Directories.Select(directory => Path.GetFullPath(Path.Combine(agentDirectory, directory, Name))).FirstOrDefault(File.Exists);
+
     /// <summary>The program as a shell command.</summary>
     /// <exception cref="ContainerizerException">The program is not installed.</exception>
     public static string FindCommand(string agentDirectory)
     {
-        var paths = Array.ConvertAll(Directories, directory => Path.GetFullPath(Path.Combine(agentDirectory, directory, Name)));
-        var path = Array.Find(paths, File.Exists)
-            ?? throw new ContainerizerException($"--containerizers=docker needs {paths[0]}; install it, or give --containerizer_path");
+        var expected = Path.GetFullPath(Path.Combine(agentDirectory, Directories[0], Name));
+        var path = Find(agentDirectory)
+            ?? throw new ContainerizerException($"--containerizers=docker needs {expected}; install it, or give --containerizer_path");
 
         // The agent starts a command that has no quotes without a shell.
         return path.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_' or '.')

@@ -8,7 +8,7 @@ internal sealed partial class ExternalContainerizerClient(
     ILogger<ExternalContainerizerClient> log, Exec.ExternalExec? exec = null) : IContainerizer
 {
     /// <summary>In the run's directory: an external program has this container.</summary>
-    private const string MarkName = "external";
+    public const string MarkName = "external";
 
     /// <summary>In the run's directory, unless 0.1.0 launched the container. An upgrade must not make a running task unhealthy.</summary>
     private const string ChecksMarkName = "checks-inside";

@@ -19,6 +19,7 @@ public sealed class RuntimeClientTests : IDisposable
     [Fact]
     public void A_listing_outlasts_the_removal_of_many_containers()
     {
+        Directory.CreateDirectory($"{State}/stays");
         foreach (var number in Enumerable.Range(0, 20)) Directory.CreateDirectory($"{State}/ends-{number}");
         var runtime = Runtime($"""
             for container in {State}/ends-*; do
@@ -35,6 +36,7 @@ public sealed class RuntimeClientTests : IDisposable
     [Fact]
     public void A_listing_outlasts_a_removal_that_has_only_begun()
     {
+        Directory.CreateDirectory($"{State}/stays");
         var runtime = Runtime($"""
             mkdir {_folder.Path}/failed 2> /dev/null && exit 1
             {Answer}

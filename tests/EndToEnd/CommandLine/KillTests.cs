@@ -18,7 +18,8 @@ public sealed class KillTests : IDisposable
 
     private string[] SiloFlags => [$"--port={_port}", $"--work_dir={_folder.Path}/silo"];
 
-    private string[] AgentFlags => [Master, "--port=0", $"--work_dir={_folder.Path}/agent", "--resources=cpus:2;mem:512"];
+    private string[] AgentFlags =>
+        [Master, "--port=0", $"--work_dir={_folder.Path}/agent", "--resources=cpus:2;mem:512", "--containerizers=mesos"];
 
     public void Dispose() => _folder.Dispose();
 

@@ -40,8 +40,8 @@ public sealed class MesosFlagTableTests
     [InlineData("agent", "--no-network_cni_metrics", "--network_cni_metrics has no effect")]
     [InlineData("agent", "MESOS_ENFORCE_CONTAINER_PORTS=1 --no-enforce_container_ports", "--enforce_container_ports has no effect")]
     [InlineData("agent", "--isolation=docker/runtime", "docker/runtime in --isolation")]
-    [InlineData("agent", "--docker_stop_timeout=9secs", "--docker_stop_timeout has no effect")]
-    [InlineData("agent", "--docker_store_dir=/s", "--docker_store_dir has no effect")]
+    [InlineData("agent", "--containerizers=mesos --docker_stop_timeout=9secs", "--docker_stop_timeout has no effect")]
+    [InlineData("agent", "--containerizers=mesos --docker_store_dir=/s", "--docker_store_dir has no effect")]
     [InlineData("agent", "--containerizers=docker,mesos --image_providers=DOCKER", "--image_providers has no effect")]
     public void A_setting_without_effect_gets_one_line(string program, string settings, string line) =>
         Assert.StartsWith(line, Assert.Single(Parse(program, settings).Warnings), StringComparison.Ordinal);

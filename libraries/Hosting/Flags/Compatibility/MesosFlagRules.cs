@@ -60,6 +60,9 @@ internal static class MesosFlagRules
             return;
         }
 
+        // The agent then chooses the runtime that the flags are for.
+        if (containerizers.IsEmpty && !pulls) return;
+
         Warn(pulls ? [DockerFlags.Socket, DockerFlags.RemoveDelay] : [.. DockerFlags.All], "without docker in --containerizers");
         if (!pulls) Warn([.. ImageFlags.Store], "without --image_providers=docker");
 

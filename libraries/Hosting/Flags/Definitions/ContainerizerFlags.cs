@@ -10,8 +10,9 @@ public static class ContainerizerFlags
     /// <summary>Who may run containers, the preferred first; null if absent: what <c>--isolation</c> says.</summary>
     public static readonly Flag<ImmutableArray<string>?> Containerizers = Flag.OptionalValue("containerizers",
         FlagKinds.Choices("mesos", "docker", "external"),
-        "Comma-separated containerizers in order of preference: 'mesos' (built in, the default), 'docker' and 'external' "
-        + "(--containerizer_path). --isolation=external selects only external.");
+        "Comma-separated containerizers in order of preference: 'mesos' (built in), 'docker' and 'external' (--containerizer_path). "
+        + "By default a root agent has mesos, and runs images with runc or Docker, if it finds one. "
+        + "--isolation=external selects only external.");
 
     /// <summary>What is called, a shell command; null if absent.</summary>
     public static readonly Flag<string?> ContainerizerPath = Flag.Text("containerizer_path",

@@ -10,7 +10,8 @@ internal static class ImageFlags
     public static readonly Flag<string?> Providers = Flag.Optional("image_providers",
         new FlagKind<string>("docker", "the one provider, for example docker", text =>
             text.Equals("docker", StringComparison.OrdinalIgnoreCase) ? "docker" : throw FlagKinds.Bad(text, "a provider", "docker")),
-        "Pulls images with skopeo and runs them with runc. With docker in --containerizers, the Docker engine runs them instead.");
+        "Pulls images with skopeo and runs them with runc, as a root agent does by default if it finds both. "
+        + "With docker in --containerizers, the Docker engine runs them instead.");
 
     public static readonly Flag<string?> StoreDirectory = Flag.Optional("docker_store_dir", FlagKinds.Path,
         "Directory of the images that --image_providers pulls. Defaults to containerizer/ in the work directory.").AsPath();

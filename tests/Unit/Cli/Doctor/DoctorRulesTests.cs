@@ -28,11 +28,12 @@ public sealed class DoctorRulesTests
         Is(verdict, says, DoctorRules.Cgroups(version, controllers.Split(' '), isWritable));
 
     [Theory]
-    [InlineData("20.10", "", nameof(Verdict.Good), "Docker 20.10 answers")]
-    [InlineData(null, "runc", nameof(Verdict.Good), "no Docker engine answers; runc can run OCI images")]
-    [InlineData(null, "", nameof(Verdict.Warning), "no Docker engine answers, and the PATH has no runc or crun")]
-    public void Containers_need_an_engine_or_a_runtime(string? docker, string runtimes, string verdict, string says) =>
-        Is(verdict, says, DoctorRules.Containers(docker, runtimes.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
+    [InlineData("runc", false, true, nameof(Verdict.Good), "the Docker engine runs images")]
+    [InlineData("runc", true, true, nameof(Verdict.Good), "runc runs images")]
+    [InlineData("crun", false, false, nameof(Verdict.Warning), "crun runs images, but nothing can pull them")]
+    [InlineData(null, true, false, nameof(Verdict.Warning), "no Docker engine answers, and the PATH has no runc or crun")]
+    public void Containers_need_an_engine_or_a_runtime(string? runtime, bool hasSkopeo, bool hasDocker, string verdict, string says) =>
+        Is(verdict, says, DoctorRules.Containers(new(runtime, hasSkopeo, hasDocker)));
 
     [Theory]
     [InlineData(100, 50, true, nameof(Verdict.Good), "/w: 50 GB free of 100 GB")]
