@@ -63,4 +63,4 @@ if [ "$what" != cli ]; then
 fi
 
 head -2 "$opt/VERSION"
-[ "$what" = cli ] || echo "Now write its flags into /etc/mesos-orleans/$what; then: mesos doctor; systemctl enable --now mesos-$what"
+[ "$what" = cli ] || echo "Its flags are in /etc/mesos-orleans/$what. Run 'mesos doctor', and then what 'mesos init' prints on the first machine."

@@ -13,7 +13,7 @@ namespace MesosOrleans.Silo.Security;
 /// <summary><c>mesos init</c> only writes files. The silo's first start copies the access records into the registry.</summary>
 internal static class InitCommand
 {
-    private const string Admin = "admin", UnitSettings = "/etc/mesos-orleans/silo";
+    private const string Admin = "admin";
 
     private static readonly Flag<bool> Force = Flag.Bool("force", false,
         "Also sets up a work directory that a silo has used. Its agents must then join with a token.").FromCommandLineOnly();
@@ -74,13 +74,9 @@ internal static class InitCommand
             {SavedSettings.Login.Credential}. Your browser must trust {SavedSettings.Login.Authority}.
             Run the first command here, and the second on each machine within 24 hours:
             """);
-        await Console.Out.WriteLineAsync($"{start}\nmesos agent --join={view.Format(JoinToken.Agent, token.Secret)}");
-        if (File.Exists(UnitSettings))
-        {
-            await Console.Error.WriteLineAsync($"With systemd, put MESOS_WORK_DIR={workDir} in {UnitSettings} and MESOS_JOIN=TOKEN in "
-                + "each agent's file. Remove MESOS_IP=127.0.0.1 from both if they have it.");
-        }
-
+        var join = view.Format(JoinToken.Agent, token.Secret);
+        await Console.Out.WriteLineAsync($"{start}\nmesos agent --join={join}");
+        if (SystemdCommands.IsInstalled) await Console.Error.WriteLineAsync(SystemdCommands.Describe(workDir, join));
         return ExitCodes.Ok;
     }
 

@@ -1,0 +1,28 @@
+namespace MesosOrleans.Silo.Security;
+
+/// <summary>The commands that start a new cluster by the installed units, for pasting into a shell.</summary>
+internal static class SystemdCommands
+{
+    private const string Settings = "/etc/mesos-orleans";
+
+    /// <summary>The <c>StateDirectory</c> of the silo's unit, which can write nowhere else.</summary>
+    private static readonly string[] UnitDirectories = ["/var/lib/mesos-silo", "/var/lib/mesos/silo"];
+
+    public static bool IsInstalled => File.Exists($"{Settings}/silo");
+
+    public static string Describe(string workDir, string token)
+    {
+        if (!UnitDirectories.Contains(Path.TrimEndingDirectorySeparator(workDir)))
+            return $"The unit mesos-silo cannot use this --work_dir. For systemd, give {string.Join(" or ", UnitDirectories)}.";
+
+        return $"""
+            To have systemd run them instead, also after a reboot, paste these as root, the first here and the second on each machine:
+            {Start("silo", $"MESOS_WORK_DIR={workDir}")}
+            {Start("agent", $"MESOS_JOIN={token}")}
+            """;
+    }
+
+    // systemd takes the last of a variable's lines. The shell runs echo itself, so no process has the token as an argument.
+    private static string Start(string program, string setting) =>
+        $"echo {setting} >> {Settings}/{program} && systemctl enable mesos-{program} && systemctl restart mesos-{program}";
+}
