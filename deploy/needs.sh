@@ -50,12 +50,14 @@ mesos_need_for_tests() {
     mesos_need "test -e /usr/share/java/zookeeper.jar" "in which silos announce themselves" zookeeper
     mesos_need "command -v ip" "which makes the network namespaces of the tests" iproute2
     mesos_need "test -x /usr/lib/cni/bridge && command -v iptables" "which give containers networks" containernetworking-plugins iptables
-    mesos_need "test -x /lib/systemd/systemd" "which starts the silo of a test" systemd
+    mesos_need "test -x /lib/systemd/systemd" "which boots the machines of the installed cluster" systemd
+    mesos_need "command -v pgrep && command -v curl && test -x /usr/bin/python3" "which those machines use" procps curl python3
     mesos_need "command -v python3" "which runs the Python test executor" python3
     mesos_need "command -v node" "which runs the JavaScript test executor" nodejs
     mesos_need "command -v dockerd && command -v runc" "which run the containers of the tests" docker.io runc
     mesos_need "command -v skopeo && command -v docker-registry" "which pull and serve images" skopeo docker-registry
-    [ "$(uname -m)" != x86_64 ] || mesos_need "command -v linux.uml" "which runs a kernel with cgroups v2" user-mode-linux
+    [ "$(uname -m)" != x86_64 ] || mesos_need "command -v linux.uml && test -x /sbin/modprobe" "which run a kernel with cgroups v2" \
+        user-mode-linux kmod
     mesos_need "command -v crun" "which is the second OCI runtime under test" crun
     mesos_need "command -v prometheus && command -v promtool" "which answers the queries of the dashboards" prometheus
     mesos_need "command -v zsh && command -v fish" "whose completion is tested" zsh fish

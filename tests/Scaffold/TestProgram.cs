@@ -107,6 +107,8 @@ public sealed class TestProgram : IAsyncDisposable
         await _process.StandardInput.FlushAsync();
     }
 
+    public void CloseInput() => _process.StandardInput.Close();
+
     /// <summary>SIGKILL.</summary>
     public async Task Kill9()
     {

@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using MesosOrleans.Tests.Agent.Containerizers;
 using MesosOrleans.Tests.Agent.Launcher;
+using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.Agent.Guest;
@@ -26,15 +26,5 @@ public sealed class UnifiedHierarchyTests
         + $"--filter-not-trait {KernelCgroups.Trait}={KernelCgroups.OnlyV1} "
         + $"--filter-not-method *.{nameof(CgroupIsolationTests.Time_in_the_kernel_is_counted_as_such)}";
 
-    private static async Task Passes(string filter, string suite = "Agent")
-    {
-        Assert.SkipUnless(RuntimeInformation.ProcessArchitecture == Architecture.X64, "User-mode Linux runs only on x86-64");
-        var console = await GuestMachine.Run(suite, filter);
-
-        // Its 6.1 kernel cannot run where ptrace is forbidden, or on processors with a larger register state than it knows.
-        Assert.SkipWhen(Has("ptrace") && !Has("guest: "), $"User-mode Linux cannot run here: {console}");
-        Assert.True(Has(GuestMachine.Booted) && Has("skipped: 0\n") && Has("guest: the tests ended with 0\n"), console);
-
-        bool Has(string text) => console.Contains(text, StringComparison.Ordinal);
-    }
+    private static Task Passes(string filter, string suite = "Agent") => GuestMachine.Passes(suite, filter);
 }

@@ -44,6 +44,19 @@ public sealed class PackageTests(BuiltRelease release) : IClassFixture<BuiltRele
     }
 
     [Fact]
+    public async Task The_tests_of_the_installed_cluster_pass_with_the_deb()
+    {
+        var deb = Directory.GetFiles(release.Path, "*.deb").Single();
+        await using var tests = TestProgram.StartCommand(
+        [
+            "env", $"{Installed.InstalledCluster.DebVariable}={deb}", "dotnet", "exec", typeof(PackageTests).Assembly.Location,
+            "--progress", "off", "--no-ansi", "--results-directory", _folder.Path, .. Installed.InstalledCluster.Filter.Split(' '),
+        ]);
+
+        Assert.True(await tests.Exit(TimeSpan.FromMinutes(30)) == 0, tests.Output);
+    }
+
+    [Fact]
     public async Task The_dotnet_tool_runs_the_shop()
     {
         await Run("DOTNET_CLI_HOME=$PWD dotnet tool install --tool-path tools --source \"$packages\" MesosOrleans.Tool");

@@ -1,15 +1,29 @@
 using System.Diagnostics;
-using MesosOrleans.Tests.Support;
+using System.Runtime.InteropServices;
+using Xunit;
 
-namespace MesosOrleans.Tests.Agent.Guest;
+namespace MesosOrleans.Tests.Support;
 
 /// <summary>Runs tests in User-mode Linux, which needs no KVM. The guest has only cgroups v2, and sees this machine read-only.</summary>
-internal static class GuestMachine
+public static class GuestMachine
 {
-    public const string Booted = "guest: cgroup2fs";
+    private const string Booted = "guest: cgroup2fs";
+
+    /// <summary>Asserts that the chosen tests of a suite pass in the guest, whose memory also holds its temporary files.</summary>
+    public static async Task Passes(string suite, string filter, int gigabytes = 3)
+    {
+        Assert.SkipUnless(RuntimeInformation.ProcessArchitecture == Architecture.X64, "User-mode Linux runs only on x86-64");
+        var console = await Run(suite, filter, gigabytes);
+
+        // Its 6.1 kernel cannot run where ptrace is forbidden, or on processors with a larger register state than it knows.
+        Assert.SkipWhen(Has("ptrace") && !Has("guest: "), $"User-mode Linux cannot run here: {console}");
+        Assert.True(Has(Booted) && Has("skipped: 0\n") && Has("guest: the tests ended with 0\n"), console);
+
+        bool Has(string text) => console.Contains(text, StringComparison.Ordinal);
+    }
 
     /// <summary>Returns all that the guest printed.</summary>
-    public static async Task<string> Run(string suite, string arguments)
+    private static async Task<string> Run(string suite, string arguments, int gigabytes)
     {
         using var folder = new TemporaryFolder();
         var dotnet = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "../../.."));
@@ -27,7 +41,9 @@ internal static class GuestMachine
             mkdir -p /run/dotnet "{Repository.Root}" /dev/pts /dev/shm; mount -t devpts devpts /dev/pts; ip link set lo up
             mount --no-canonicalize --bind /proc/self/fd/3 /run/dotnet; mount --no-canonicalize --bind /proc/self/fd/4 "{Repository.Root}"
             exec 3<&- 4<&-
-            busybox insmod /usr/lib/uml/modules/*/kernel/fs/overlayfs/overlay.ko
+            mkdir -p /run/modules/lib; ln -s /usr/lib/uml/modules /run/modules/lib/modules
+            printf '#!/bin/sh\nexec /sbin/modprobe -d /run/modules "$@"\n' > /run/modprobe; chmod +x /run/modprobe
+            echo /run/modprobe > /proc/sys/kernel/modprobe; /run/modprobe overlay
             echo "guest: $(stat -fc %T /sys/fs/cgroup)"
             set -f; cd /tmp
             dotnet exec "{Repository.Root}/artifacts/bin/{suite}/release/MesosOrleans.Tests.{suite}.dll" \
@@ -40,8 +56,8 @@ internal static class GuestMachine
         File.SetUnixFileMode(init, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         string[] words =
         [
-            "--kill-after=10", "2400", "linux.uml", "mem=3G", "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro", "quiet",
-            "con=null", "con0=null,fd:1", $"uml_dir={folder.Path}", $"init={init}",
+            "--kill-after=10", "2400", "linux.uml", $"mem={gigabytes}G", "root=/dev/root", "rootfstype=hostfs", "rootflags=/", "ro",
+            "quiet", "con=null", "con0=null,fd:1", $"uml_dir={folder.Path}", $"init={init}",
         ];
         var start = new ProcessStartInfo("timeout", words) { RedirectStandardOutput = true, RedirectStandardError = true };
         using var machine = Process.Start(start)!;

@@ -1,0 +1,156 @@
+using MesosOrleans.Tests.EndToEnd.Routes;
+using MesosOrleans.Tests.Support;
+using Xunit;
+using static MesosOrleans.Tests.EndToEnd.Installed.InstalledCluster;
+
+namespace MesosOrleans.Tests.EndToEnd.Installed;
+
+/// <summary>The daily work of an operator and of members, on a cluster with the defaults of an installation.</summary>
+[Collection(SharedInstalledCluster.Name)]
+public sealed class InstalledWorkTests(InstalledCluster cluster)
+{
+    [Fact]
+    public async Task The_shop_runs_with_images_outlasts_a_restart_of_each_unit_and_is_restored_from_its_backup()
+    {
+        await cluster.Run("mesos publish allow shop --ports=8080; install -d -o svc-shop -m 700 /srv/shared/backups");
+        await cluster.Run($"""
+            cp -r /opt/mesos-orleans/examples/shop .
+            cat > shop/shop.yaml <<'END'
+            {ShopWithImagesAndBackups()}
+            END
+            echo swordfish | mesos secret set shop-password
+            echo tunafish | mesos secret set backup-key
+            mesos service run shop/shop.yaml
+            mesos job start shop/report
+            """, Ada);
+        Assert.Equal("installed-test-image", await cluster.Run("mesos exec shop/db -- cat /etc/image", Ada));
+        var orders = $"http://{cluster.Machines[1].Address}:8080/orders";
+        Assert.Equal("orders: 1", await cluster.Run($"curl -fsS -X POST {orders}", Visitor));
+
+        var tasks = await ShopTasks();
+        Assert.Equal(4, tasks.Length);
+        await using (var load = new SteadyLoad(orders.Replace("orders", "", StringComparison.Ordinal)))
+        {
+            await cluster.Run("systemctl restart mesos-silo");
+            foreach (var machine in cluster.Machines) await machine.Run("systemctl daemon-reload; systemctl restart mesos-agent");
+            await cluster.Run("mesos job run --name=after-restart --array=1-2 --cpus=0.1 --constraints=hostname:UNIQUE --command=true", Ada);
+            Assert.Empty(await load.Failures());
+        }
+
+        Assert.Equal(tasks, await ShopTasks());
+
+        await cluster.Run("mesos volumes backup shop/db#0", Ada);
+        await Eventually.Holds("the database is back", async () => (await cluster.First.Try($"curl -f {orders}")).Code == 0);
+        Assert.Equal("orders: 2", await cluster.Run($"curl -fsS -X POST {orders}"));
+        await cluster.Run("mesos volumes restore shop/db#0", Ada);
+        await Eventually.Holds("the backup is served", async () => (await cluster.First.Try($"curl -f {orders}")).Printed == "orders: 1");
+        await cluster.Run("mesos service stop --group shop --destroy_volumes", Ada);
+    }
+
+    [Fact]
+    public async Task A_members_compose_file_runs_and_its_services_find_each_other_by_name()
+    {
+        await cluster.Run("mesos publish allow ads --ports=8090");
+        await cluster.Run($$"""
+            mkdir board && cat > board/compose.yaml <<'END'
+            services:
+              redis:
+                image: {{cluster.Image}}
+                command: redis-server --dir /data --protected-mode no
+                volumes: [data:/data]
+                healthcheck: {test: [CMD, redis-cli, ping], interval: 1s}
+              web:
+                image: {{cluster.Image}}
+                command: [sh, -c, 'redis-cli -h redis incr starts > /tmp/starts && exec httpd -f -p 8000 -h /tmp']
+                ports: ["8090:8000"]
+                depends_on: {redis: {condition: service_healthy} }
+            volumes:
+              data:
+            END
+            mesos service run board
+            """, Bob);
+
+        foreach (var machine in cluster.Machines)
+            Assert.Equal("1", await cluster.Run($"curl -fsS http://{machine.Address}:8090/starts", Visitor));
+        await cluster.Run("mesos service stop --group board --destroy_volumes", Bob);
+    }
+
+    [Fact]
+    public async Task A_members_array_runs_as_the_teams_user_and_all_its_outputs_are_collected()
+    {
+        var printed = await cluster.Run("""
+            mesos job run --name=squares --array=1-20 --cpus=0.1 \
+                --command='echo $((MESOS_JOB_INDEX * MESOS_JOB_INDEX)) $(id -un)' > /dev/null
+            mesos job collect squares --out=squares > /dev/null
+            mesos job stop squares > /dev/null
+            cat squares/*.out
+            """, Bob);
+
+        Assert.Equal(Enumerable.Range(1, 20).Select(index => $"{index * index} svc-ads"), printed.Split('\n'));
+    }
+
+    [Fact]
+    public async Task Root_takes_a_backup_of_the_cluster_and_the_silo_still_owns_its_files()
+    {
+        await cluster.Run($"mesos backup --work_dir={WorkDir} cluster.backup");
+
+        Assert.Equal("600", await cluster.Run("stat -c %a cluster.backup"));
+        Assert.Equal("", await cluster.Run($"find {WorkDir} ! -user mesos"));
+    }
+
+    [Fact]
+    public async Task An_agent_without_a_runtime_and_the_doctor_say_what_to_install()
+    {
+        var printed = await cluster.Machines[1].Run("""
+            unshare --mount bash -e <<'END'
+            for folder in /usr/bin /usr/sbin; do
+                mkdir -p "bare$folder"/{upper,work}
+                mount -t overlay bare -o "lowerdir=$folder,upperdir=bare$folder/upper,workdir=bare$folder/work" "$folder"
+                rm -f "$folder"/{runc,crun}
+            done
+            mesos doctor | grep -A1 containers
+            mesos agent --master=127.0.0.1:1 --port=5151 --work_dir=/var/lib/bare 2> agent.log > /dev/null &
+            until grep images agent.log; do kill -0 $!; sleep 0.1; done
+            kill $!
+            END
+            """);
+
+        Assert.Matches("(?s)no runc or crun.*install runc, skopeo and zstd.*runs no images.*install runc, skopeo and zstd", printed);
+    }
+
+    [Fact]
+    public async Task The_doctor_finds_nothing_bad_until_the_settings_with_the_token_are_opened_to_all()
+    {
+        var machine = cluster.Machines[1];
+        await machine.Run("mesos doctor");
+
+        var opened = await machine.Try("cd /etc/mesos-orleans; trap 'chmod 600 agent' EXIT; chmod 644 agent; mesos doctor");
+
+        Assert.Equal(1, opened.Code);
+        Assert.Matches("BAD +privacy +other users can open /etc/mesos-orleans/agent", opened.Printed);
+    }
+
+    private string ShopWithImagesAndBackups()
+    {
+        var image = $"docker: {{image: \"{cluster.Image}\"}}";
+        return File.ReadAllText(ShopTests.FileName)
+            .Replace("      type: MESOS\n", $"      type: MESOS\n      {image}\n", StringComparison.Ordinal)
+            .Replace("    uses: [./db]\n", $"    uses: [./db]\n    container: {{type: MESOS, {image}}}\n", StringComparison.Ordinal)
+            .Replace(
+                "    mem: 256\n",
+                "    mem: 256\n    backup: {repository: /srv/shared/backups/shop, passwordSecret: backup-key, stop: true}\n",
+                StringComparison.Ordinal);
+    }
+
+    private async Task<string[]> ShopTasks()
+    {
+        List<string> found = [];
+        foreach (var service in new[] { "shop/db", "shop/web" })
+        {
+            var status = await cluster.Json($"mesos service status {service}", Ada);
+            found.AddRange(status["tasks"]!.AsArray().Select(task => $"{task!["id"]} {task["state"]}"));
+        }
+
+        return [.. found.Order()];
+    }
+}
