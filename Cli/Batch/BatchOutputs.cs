@@ -1,7 +1,9 @@
 using System.Globalization;
+using System.Text;
 using System.Threading.Channels;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Connection;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 using MesosOrleans.Terminal;
 
@@ -35,6 +37,8 @@ internal sealed class BatchOutputs
 
     public void Add(BatchResult result)
     {
+        if (result is { State: TaskState.Finished, SlaveId: null }) result = result with { OutputProblem = "its agent is not known" };
+
         // What is said if the command ends before the output is here.
         Keep(HasOutput(result) ? result with { OutputProblem = "interrupted before it was fetched" } : result);
         if (HasOutput(result))
@@ -63,7 +67,7 @@ internal sealed class BatchOutputs
     public async Task Summarize(int total, double seconds, bool asJson)
     {
         var results = Results();
-        await File.WriteAllTextAsync(Path.Combine(_directory, "summary.tsv"), BatchSummary.RenderTsv(results), CancellationToken.None);
+        AtomicFile.Write(Path.Combine(_directory, "summary.tsv"), Encoding.UTF8.GetBytes(BatchSummary.RenderTsv(results)));
         await Console.Out.WriteAsync(asJson
             ? BatchSummary.RenderJson(results, total, _directory, seconds)
             : BatchSummary.Render(results, total, _directory, seconds, Paint.ForOutput()));
@@ -91,9 +95,9 @@ internal sealed class BatchOutputs
     {
         try
         {
-            await Copy(slave, result, "stdout", ".out", cancel);
-            await Copy(slave, result, "stderr", ".err", cancel);
-            return null;
+            var ofOutput = await Save(slave, result, "stdout", ".out", cancel);
+            var ofErrors = await Save(slave, result, "stderr", ".err", cancel);
+            return ofOutput ?? ofErrors;
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or MasterUnreachableException)
         {
@@ -101,10 +105,28 @@ internal sealed class BatchOutputs
         }
     }
 
-    private async Task Copy(SlaveId slave, BatchResult result, string file, string suffix, CancellationToken cancel)
+    /// <summary>Only a whole output gets its name, because a file from an earlier collection may be the last copy.</summary>
+    private async Task<string?> Save(SlaveId slave, BatchResult result, string file, string suffix, CancellationToken cancel)
     {
         var name = result.Line.Number.ToString(_format, CultureInfo.InvariantCulture) + suffix;
-        await using var target = File.Create(Path.Combine(_directory, name));
-        await _sandboxes.Copy(slave, result.Framework ?? _framework, result.TaskId, file, target, cancel);
+        var path = Path.Combine(_directory, name);
+        var draft = AtomicFile.DraftOf(path, AtomicWrite.UniqueDraft);
+        try
+        {
+            await using (var target = File.Create(draft))
+            {
+                var isWhole = await _sandboxes.CopyOutput(slave, result.Framework ?? _framework, result.TaskId, file, target, cancel);
+                if (!isWhole) return $"{Sandboxes.DescribeCut(file)}; 'mesos logs {result.TaskId}' prints the rest";
+
+                target.Flush(flushToDisk: File.Exists(path));
+            }
+
+            File.Move(draft, path, overwrite: true);
+            return null;
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
     }
 }

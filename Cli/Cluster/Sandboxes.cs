@@ -26,15 +26,19 @@ internal sealed class Sandboxes : IDisposable
         _agents = new AgentHttpClient(_http, master.Scheme, "there is no such file");
     }
 
+    public static string DescribeCut(string file) =>
+        $"the agent has dropped a part of {file}, because its disk was full or the output outgrew --container_log_size and "
+        + "--container_log_files";
+
     /// <summary>The virtual path of a file of a command task's sandbox, whose executor has the task's ID.</summary>
     public static string PathOf(SlaveId slave, FrameworkId framework, TaskId task, string file) =>
         $"{SandboxName.LatestRun(slave, framework, task.Value)}/{file}";
 
-    /// <summary>Copies a file of a command task's sandbox.</summary>
+    /// <summary>Copies an output of a command task with its rotated files. Returns false if the agent has dropped some of it.</summary>
     /// <exception cref="IOException">It cannot be had; the message says why.</exception>
     /// <exception cref="MasterUnreachableException">The silo cannot be asked where it is.</exception>
-    public Task Copy(SlaveId slave, FrameworkId framework, TaskId task, string file, Stream target, CancellationToken cancel) =>
-        Copy(slave, PathOf(slave, framework, task, file), target, cancel);
+    public Task<bool> CopyOutput(SlaveId slave, FrameworkId framework, TaskId task, string file, Stream target, CancellationToken cancel) =>
+        Download(slave, PathOf(slave, framework, task, file), "&joined=true", target, cancel);
 
     /// <summary>Copies a file; a few failures of the network, and a silo that is too busy to answer, are passed over.</summary>
     /// <param name="slave">Whose it is.</param>
@@ -43,18 +47,21 @@ internal sealed class Sandboxes : IDisposable
     /// <param name="cancel">Ends it.</param>
     /// <exception cref="IOException">It cannot be had; the message says why.</exception>
     /// <exception cref="MasterUnreachableException">The silo cannot be asked where it is.</exception>
-    public async Task Copy(SlaveId slave, string path, Stream target, CancellationToken cancel)
+    public Task Copy(SlaveId slave, string path, Stream target, CancellationToken cancel) => Download(slave, path, "", target, cancel);
+
+    private async Task<bool> Download(SlaveId slave, string path, string options, Stream target, CancellationToken cancel)
     {
+        var question = $"files/download.json?path={Uri.EscapeDataString(path)}{options}";
         for (var attempt = 0; ; attempt++)
         {
             var hasBegun = false;
             try
             {
                 using var answer = await _agents.Ask(
-                    await AddressOf(slave, cancel), $"files/download.json?path={Uri.EscapeDataString(path)}", await _passes.Of(slave.Value, cancel), cancel);
+                    await AddressOf(slave, cancel), question, await _passes.Of(slave.Value, cancel), cancel);
                 hasBegun = true;
                 await answer.Content.CopyToAsync(target, cancel);
-                return;
+                return !answer.Headers.Contains("Mesos-Cut");
             }
             catch (FileNotFoundException)
             {

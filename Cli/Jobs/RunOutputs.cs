@@ -44,7 +44,11 @@ internal static class RunOutputs
             try
             {
                 var file = session.Values.Get(Stderr) ? "stderr" : "stdout";
-                await sandboxes.Copy(new SlaveId(agent), new FrameworkId(framework), new TaskId(id), file, output, session.Cancel);
+                var isWhole = await sandboxes.CopyOutput(new(agent), new(framework), new(id), file, output, session.Cancel);
+                if (isWhole) continue;
+
+                ServiceSession.Report(Sandboxes.DescribeCut(file));
+                missing++;
             }
             catch (IOException e) when (!isOne)
             {
@@ -53,7 +57,9 @@ internal static class RunOutputs
             }
         }
 
-        if (missing > 0) throw new CliException($"the output of {missing} of the indices could not be read");
+        if (missing == 0) return;
+
+        throw new CliException(isOne ? "the output is not whole" : $"the output of {missing} of the indices could not be read whole");
     }
 
     public static async Task Collect(ServiceSession session)

@@ -34,9 +34,9 @@ internal static class FilesEndpoint
 
         foreach (var route in FileRoutes.Of("download"))
         {
-            app.Map(route, (HttpContext http, string? path) => Download(http, files, path))
+            app.Map(route, (HttpContext http, string? path) => DownloadJoined(http, files, path) ?? Download(http, files, path))
                 .WithAccess(HttpAccess.Read, RouteAccess.AccessMesosLogs)
-                .WithHelp(route, "A whole file, as an attachment.", "path=PATH: its virtual path.");
+                .WithHelp(route, "A whole file, as an attachment.", "path=PATH: its virtual path. joined: with its rotated files.");
         }
     }
 
@@ -102,6 +102,28 @@ internal static class FilesEndpoint
     private static IResult Download(HttpContext http, AttachedFiles files, string? path) =>
         Open(http, files, path, "download", out var opened) ?? TypedResults.Stream(
             target => Copy(opened, target), TypeOf(path!), Path.GetFileName(path!.TrimEnd('/')));
+
+    /// <summary>Returns null unless the request asks for the rotated files too, and there is a file.</summary>
+    private static IResult? DownloadJoined(HttpContext http, AttachedFiles files, string? path)
+    {
+        if (!http.Request.Query.ContainsKey("joined") || string.IsNullOrEmpty(path) || files.Find(path) is not { } address) return null;
+        if (SandboxReader.Refuse(http, address) is { } forbidden) return forbidden;
+
+        var log = new JoinedLog(address);
+        http.Response.RegisterForDispose(log);
+        if (!log.OldestFirst.Any()) return null;
+
+        // With the length, a client notices a file that shrinks while it is sent.
+        http.Response.ContentLength = log.OldestFirst.Sum(piece => piece.Length);
+        if (log.IsCut) http.Response.Headers["Mesos-Cut"] = "true";
+
+        return TypedResults.Stream(CopyAll, TypeOf(path), Path.GetFileName(path.TrimEnd('/')));
+
+        async Task CopyAll(Stream target)
+        {
+            foreach (var piece in log.OldestFirst) await Copy(piece, target);
+        }
+    }
 
     // It is offered as an attachment, so a page of a task runs no script in the name of the agent.
     private static string TypeOf(string path) => Types.TryGetContentType(path.TrimEnd('/'), out var type) ? type : "application/octet-stream";

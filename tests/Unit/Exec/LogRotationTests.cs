@@ -23,7 +23,32 @@ public sealed class LogRotationTests : IDisposable
     {
         Write("abcdefghijklmn", files);
 
-        Assert.Equal(kept, string.Join(' ', Directory.GetFiles(_sandbox.Path).Order(StringComparer.Ordinal).Select(File.ReadAllText)));
+        var pieces = Directory.GetFiles(_sandbox.Path).Where(path => !path.EndsWith(RotatingLog.CutSuffix, StringComparison.Ordinal));
+        Assert.Equal(kept, string.Join(' ', pieces.Order(StringComparer.Ordinal).Select(File.ReadAllText)));
+    }
+
+    [Theory]
+    [InlineData(0, "abcd", 4, false), InlineData(0, "abcde", 1, true)]
+    [InlineData(2, "abcdefghijkl", 12, false), InlineData(2, "abcdefghijklm", 9, true)]
+    public void A_joined_log_is_cut_only_if_rotation_has_deleted_a_file(int files, string text, long keptBytes, bool isCut)
+    {
+        Write(text, files);
+
+        using var log = new JoinedLog(new(_sandbox.Path, _sandbox.Path + "/stdout", null));
+
+        Assert.Equal((keptBytes, isCut), (log.OldestFirst.Sum(piece => piece.Length), log.IsCut));
+    }
+
+    [Fact]
+    public void Output_that_does_not_fit_on_the_disk_leaves_the_log_cut()
+    {
+        using var disk = new SmallDisk(_sandbox.Path);
+        using var directory = FileNative.Open(_sandbox.Path, FileNative.Directory | FileNative.CloseOnExec, 0);
+
+        new RotatingLog((int)directory.DangerousGetHandle(), "stdout", LogLimit.None).Write(new byte[8 << 20]);
+
+        using var log = new JoinedLog(new(_sandbox.Path, _sandbox.Path + "/stdout", null));
+        Assert.True(log.IsCut);
     }
 
     [Fact]
