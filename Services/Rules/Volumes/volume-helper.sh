@@ -109,10 +109,12 @@ import_archive() {
     flush
 }
 
+restic_wrapper=()
+
 # restic repeats a URL that it cannot parse, with its password.
 restic() {
     local code=0
-    command restic "$@" 2> "$sandbox/restic-errors" || code=$?
+    command "${restic_wrapper[@]}" restic "$@" 2> "$sandbox/restic-errors" || code=$?
     sed 's#://.*@#://***@#' "$sandbox/restic-errors" >&2
     rm "$sandbox/restic-errors"
     return "$code"
@@ -123,15 +125,50 @@ open_repository() {
         [ "$MESOS_MAY_CREATE_REPOSITORY" = yes ] || fail "$(head -n 1 problem)"
         restic init > /dev/null 2> init-problem || fail "$(head -n 1 problem)"
     fi
-    # This removes only the locks of processes that have ended.
-    restic unlock
+    remove_expired_locks
 }
 
-# One snapshot has all volumes, so that a restore cannot mix two times. Its tags say which of its paths is which volume.
+# A live restic renews its lock every 5 minutes, and "unlock" removes those that are 30 minutes old. It also removes each lock with this
+# machine's host name whose process it cannot signal, which is true of another user's or another PID namespace's live restic.
+remove_expired_locks() {
+    local locks id lock age has_expired=no
+    locks="$(restic list locks --no-lock --quiet | sort)"
+    for id in $locks; do
+        lock="$(restic cat lock "$id" --no-lock --quiet | tr -d ' ')" || continue
+        age=$(($(date +%s) - $(date -d "$(field time <<< "$lock")" +%s)))
+        if [ "$age" -gt 1800 ]; then
+            has_expired=yes
+        elif [ "$(field hostname <<< "$lock")" = "$(uname -n)" ]; then
+            return 0
+        fi
+    done
+    [ "$has_expired" = yes ] || return 0
+    unlock_under_another_name && return 0
+    [ "$(restic list locks --no-lock --quiet | sort)" != "$locks" ] || restic unlock
+}
+
+# With a host name that no lock has, restic goes by age alone, and so also spares a lock that is taken at this moment.
+unlock_under_another_name() {
+    local restic_wrapper=(unshare --uts)
+    [ "$EUID" = 0 ] || restic_wrapper+=(--map-current-user --keep-caps)
+    restic_wrapper+=(sh -c 'hostname mesos-unlock && exec "$@"' sh)
+    restic unlock 2> /dev/null
+}
+
+# Whether restic's error in a file names a lock of a process that has ended on this machine, as after a cancelled backup.
+names_abandoned_lock() {
+    local pid host
+    read -r pid host < <(sed -n 's/.*already locked.* by PID \([0-9]*\) on \([^ ]*\) by .*/\1 \2/p' "$1") || return 1
+    [ "$host" = "$(uname -n)" ] && [ ! -e "/proc/$pid" ]
+}
+
+# One snapshot has all volumes, so that a restore cannot mix two times. Its tags say which of its paths is which volume,
+# and which volumes have no file with content.
 save() {
     local index id code=0 options=(--host "$MESOS_BACKUP_NAME" --tag "volumes:${#volumes[@]}")
     for index in "${!volumes[@]}"; do
         options+=(--tag "volume$index:$(printf %s "${volumes[index]}" | base64 -w 0)" --exclude "$(pattern "${volumes[index]}")/lost+found")
+        [ -n "$(find_in "${volumes[index]}" -type f -size +0 -print -quit 2> /dev/null)" ] || options+=(--tag "empty:$index")
     done
     restic backup "${options[@]}" -- "${volumes[@]}" > summary || code=$?
     cat summary
@@ -154,11 +191,35 @@ list() {
     paste -d ' ' <(field time < found) <(field short_id < found) | tail -n 200 > result
 }
 
+# Prints the ID of the newest snapshot with data of each volume that the copy has ever had. A former volume counts too, because its
+# successor may have started without its data, and a database fills an empty directory at once.
+last_with_data() {
+    local snapshot id volume index
+    local -A newest=()
+    restic snapshots --no-lock --json --host "$MESOS_BACKUP_NAME" > found
+    # restic lists the oldest first.
+    while read -r snapshot; do
+        id="$(field short_id <<< "$snapshot")"
+        while read -r volume; do
+            index="${volume%%:*}"
+            [[ "$snapshot" == *"\"empty:${index#\"volume}\""* ]] || newest["$volume"]="$id"
+        done < <(grep -o '"volume[0-9]\+:[^"]*"' <<< "$snapshot")
+    done < <(sed 's/},{"time":/}\n{"time":/g' found)
+    printf '%s\n' "${newest[@]}"
+}
+
 prune() {
-    local keep
+    local keep expired
     read -r -a keep <<< "$MESOS_BACKUP_KEEP"
-    # Each volume has another path, so restic's own grouping would keep the backups of every former one for ever.
-    restic forget --host "$MESOS_BACKUP_NAME" --group-by host "${keep[@]}" --prune
+    # Each volume has another path, so restic's own grouping would keep all periods of every former one for ever.
+    restic forget --dry-run --no-lock --json --host "$MESOS_BACKUP_NAME" --group-by host "${keep[@]}" > plan
+    last_with_data | sort -u > protected
+    sed -n 's/.*"remove":\(.*\)"reasons":.*/\1/p' plan | field short_id | sort -u | comm -23 - protected > expired
+    mapfile -t expired < expired
+    # The next backup removes what an abandoned lock has spared, once that lock has expired.
+    if [ "${#expired[@]}" != 0 ] && ! restic forget --prune "${expired[@]}" 2> problem; then
+        names_abandoned_lock problem || fail "$(cat problem)"
+    fi
     list
 }
 

@@ -180,6 +180,81 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
     }
 
     [Fact]
+    public async Task A_backup_spares_the_live_lock_of_another_user_and_is_not_failed_by_an_abandoned_one()
+    {
+        var repository = $"{_cluster.Shared}/locked";
+        await _cluster.Ada("service run -", Service("locked", Idle, _cluster.Backup("locked", "stop: false, keep: {last: 1}")));
+        await _cluster.Copy("locked");
+        await _cluster.Ada("volumes backup locked#0");
+
+        // This restic holds its lock while it waits for a writer of the pipe.
+        const string Restic = "RESTIC_PASSWORD='open sesame' exec restic --no-cache -r $1 backup --stdin <> $1.pipe";
+        await using var other = TestShell.Start($"mkfifo $1.pipe; {Restic}", repository);
+        await Eventually.Holds("the other restic has its lock", () => Locks().Length == 1);
+        var held = Locks();
+        await _cluster.Shell($"chown daemon {held[0]}");
+
+        await Mesos.Refused("already locked", "volumes backup locked#0", "ada");
+        Assert.Equal(held, Locks());
+
+        await other.Kill9();
+        await _cluster.Ada("volumes backup locked#0");
+        Assert.Equal(3, (await Mesos.Json("volumes backups locked", "ada")).AsArray().Count);
+
+        string[] Locks() => [.. Directory.GetFiles($"{repository}/locks").Where(path => Path.GetFileName(path).Length == 64)];
+    }
+
+    [Fact]
+    public async Task A_backup_removes_a_lock_that_nobody_has_renewed()
+    {
+        await _cluster.Ada("service run -", Service("expired", Idle, _cluster.Backup("expired", "stop: false")));
+        await _cluster.Copy("expired");
+        await _cluster.Ada("volumes backup expired#0");
+
+        // restic's files have a nonce, the text under AES-256-CTR, and its Poly1305-AES.
+        await _cluster.Shell("""
+            RESTIC_PASSWORD='open sesame' restic --no-cache --no-lock -q -r shared/expired cat masterkey > masterkey
+            hex() { od -An -v -tx1 | tr -d ' \n'; }
+            key() { grep "\"$1\"" masterkey | cut -d '"' -f 4 | base64 -d | hex; }
+            head -c 16 /dev/urandom > nonce
+            echo '{"time":"2020-01-01T00:00:00Z","exclusive":true,"hostname":"gone","pid":1}' \
+                | openssl enc -aes-256-ctr -K $(key encrypt) -iv $(hex < nonce) > sealed
+            pad=$(openssl enc -aes-128-ecb -nopad -K $(key k) < nonce | hex)
+            openssl mac -binary -macopt hexkey:$(key r)$pad -in sealed POLY1305 | cat nonce sealed - > lock
+            install -o daemon lock shared/expired/locks/$(sha256sum < lock | cut -c 1-64)
+            """);
+
+        await _cluster.Ada("volumes backup expired#0");
+
+        Assert.Empty(Directory.GetFiles($"{_cluster.Shared}/expired/locks"));
+    }
+
+    [Fact]
+    public async Task Backups_of_an_emptied_or_a_new_volume_keep_the_last_one_with_the_old_data()
+    {
+        await _cluster.Ada("service run -", Service("wiped", Idle, _cluster.Backup("wiped", "stop: false, keep: {last: 1}")));
+        var volume = (await _cluster.Copy("wiped")).Directory;
+        await _cluster.Shell($"echo 1000 > '{volume}/orders'");
+        await BackUp();
+        var good = Assert.Single(await BackUp());
+
+        await _cluster.Shell($"rm '{volume}/orders'; mkdir fresh; echo new > fresh/version; chmod 777 fresh; tar cf fresh.tar -C fresh .");
+        Assert.Contains(good, await BackUp());
+
+        await _cluster.Ada("volumes import wiped#0 < fresh.tar");
+        await _cluster.Copy("wiped");
+        Assert.Equal(2, (await BackUp()).Count);
+        await _cluster.Ada($"volumes restore wiped#0 --backup={good}");
+        Assert.Equal("1000\n", await File.ReadAllTextAsync($"{(await _cluster.Copy("wiped")).Directory}/orders"));
+
+        async Task<List<string>> BackUp()
+        {
+            await _cluster.Ada("volumes backup wiped#0");
+            return [.. (await Mesos.Json("volumes backups wiped", "ada")).AsArray().Select(entry => (string)entry!["id"]!)];
+        }
+    }
+
+    [Fact]
     public async Task The_commands_of_a_pods_backup_run_in_its_main_container()
     {
         await _cluster.Ada("service run -", $$$"""
