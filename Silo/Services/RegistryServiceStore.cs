@@ -15,7 +15,14 @@ internal sealed class RegistryServiceStore(RegistryRecordsClient registry, Recor
 
     public async Task<IStoredRecords> Load(CancellationToken cancel)
     {
-        var table = await Read(_records.Load(kinds.Select(kind => (kind, (string?)null))));
+        var selection = kinds.Append(WriteJournal.Kind.Name).Select(kind => (kind, (string?)null)).ToList();
+        var table = await Read(_records.Load(selection));
+        if (codec.GetAll(table, WriteJournal.Kind) is { Count: > 0 } unfinished)
+        {
+            await NewJournal(cancel).Finish(unfinished);
+            table = await Read(_records.Load(selection));
+        }
+
         if (table.Count > 0)
         {
             // This fences the earlier scheduler.
@@ -33,12 +40,28 @@ internal sealed class RegistryServiceStore(RegistryRecordsClient registry, Recor
             else _records.Put(new(kind), key, value);
         }
 
-        if (_records.StagedBytes is > RecordSizes.MaxWrite and var bytes)
+        if (_records.StagedBytes <= RecordSizes.MaxWrite)
         {
-            throw new ServicesUnavailableException($"Nothing was stored, because the changes have {bytes >> 20} MiB and the registry takes "
-                + $"{RecordSizes.MaxWrite >> 20} MiB at once. Make fewer or smaller changes at a time.");
+            await Commit(cancel);
+            return;
         }
 
+        var staged = _records.TakeStaged();
+        if (staged.FirstOrDefault(record => RecordSizes.Of(record) > RecordSizes.MaxWrite) is { } huge)
+        {
+            throw new ServicesUnavailableException($"Nothing was stored, because the {huge.Kind} {huge.Key} has "
+                + $"{RecordSizes.Of(huge) >> 20} MiB, and a record of the registry can have {RecordSizes.MaxWrite >> 20} MiB.");
+        }
+
+        await NewJournal(cancel).Write(staged);
+    }
+
+    public Task<bool> IsCurrent() => Read(_records.IsCurrent());
+
+    private WriteJournal NewJournal(CancellationToken cancel) => new(_records, () => Commit(cancel));
+
+    private async Task Commit(CancellationToken cancel)
+    {
         if (await _records.Commit(_name, cancel) is not WriteOutcome.Written and var outcome)
         {
             throw new ServicesUnavailableException(outcome == WriteOutcome.Conflict
@@ -46,8 +69,6 @@ internal sealed class RegistryServiceStore(RegistryRecordsClient registry, Recor
                 : "The registry has not confirmed the changes. Check whether they took effect, and make large changes in smaller parts.");
         }
     }
-
-    public Task<bool> IsCurrent() => Read(_records.IsCurrent());
 
     private static async Task<T> Read<T>(Task<T> read)
     {

@@ -60,6 +60,17 @@ internal sealed class FencedRecords<TGuard>(RegistryRecordsClient registry, Reco
 
     public void Replace<T>(RecordKind<T> kind, IReadOnlyDictionary<string, T> all) => _staged.AddRange(codec.Replace(_table, kind, all));
 
+    /// <summary>Removes the staged changes, so that the caller can store them in several commits.</summary>
+    public ImmutableArray<RegistryRecord> TakeStaged()
+    {
+        ImmutableArray<RegistryRecord> taken = [.. _staged];
+        _staged.Clear();
+        return taken;
+    }
+
+    /// <summary>Stages a value that is encoded already. Null deletes the record.</summary>
+    public void Stage(string kind, string key, byte[]? value) => _staged.Add(_table.Next(kind, key, value));
+
     /// <summary>Stores the staged changes and the guard's new value, all or nothing.</summary>
     public async Task<WriteOutcome> Commit(TGuard value, CancellationToken cancel = default)
     {

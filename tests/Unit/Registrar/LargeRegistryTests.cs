@@ -64,6 +64,35 @@ public sealed class LargeRegistryTests
         Assert.Equal(expectedAttempts, attempts);
     }
 
+    // The write has nine parts, so nine commits fill the journal, and nine more apply it.
+    [Theory, InlineData(8, 0), InlineData(9, 36), InlineData(13, 36), InlineData(int.MaxValue, 36)]
+    public async Task A_write_of_services_beyond_one_entry_is_stored_whole_or_not_at_all(int commitsBeforeCrash, int expectedRecords)
+    {
+        var filter = new Filter();
+        var commits = 0;
+        using var crash = new CancellationTokenSource();
+        filter.After = async call =>
+        {
+            if (call.MethodName != "WriteRecords" || ++commits != commitsBeforeCrash) return;
+
+            await crash.CancelAsync();
+            throw new TimeoutException();
+        };
+        await using var silo = await OneSilo.Start(new MasterSettings(), filter);
+        await using var services = new ServiceCollection().AddSerializer().BuildServiceProvider();
+        var codec = new RecordCodec(services.GetRequiredService<Serializer>());
+        var client = new RegistryRecordsClient(silo.Grains);
+        var writes = Enumerable.Range(0, 36).ToDictionary(key => ("large", $"{key}"), _ => (object?)Megabyte);
+
+        var first = new RegistryServiceStore(client, codec, ["large"], TimeProvider.System);
+        var failure = await Record.ExceptionAsync(() => first.Write(writes, crash.Token));
+        var stored = await new RegistryServiceStore(client, codec, ["large"], TimeProvider.System).Load(default);
+
+        Assert.Equal(crash.IsCancellationRequested, failure is not null);
+        Assert.Equal(expectedRecords, stored.All(new RecordKind<byte[]>("large")).Count);
+        Assert.Equal(0, (await client.Read((WriteJournal.Kind.Name, null)))!.Count);
+    }
+
     [Fact]
     public async Task A_few_large_writes_compact_the_log_into_small_pieces_even_across_failovers()
     {
