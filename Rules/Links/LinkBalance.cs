@@ -15,8 +15,16 @@ internal static class LinkBalance
     private const int ToleratedSurplus = 10;
 
     /// <summary>Returns how many links should go to which silo now, or null.</summary>
-    public static SiloLinks? Plan(int own, IReadOnlyList<SiloLinks> others)
+    /// <param name="open">This silo's links.</param>
+    /// <param name="reported">The other silos' links.</param>
+    /// <param name="leaving">
+    /// The target of each open link whose agent was asked to move. Such a link stays open for a while, and the target may not have its
+    /// successor yet, so it counts as the target's. A silo would otherwise give the same surplus away twice.
+    /// </param>
+    public static SiloLinks? Plan(int open, IReadOnlyList<SiloLinks> reported, params IReadOnlyList<string> leaving)
     {
+        var own = open - leaving.Count;
+        var others = reported.Select(silo => silo with { Count = silo.Count + leaving.Count(target => target == silo.Master) }).ToList();
         var share = (own + others.Sum(silo => (double)silo.Count)) / (others.Count + 1);
         var surplus = own - share;
         if (own <= share * ToleratedShare || surplus <= ToleratedSurplus)

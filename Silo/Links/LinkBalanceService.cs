@@ -12,6 +12,11 @@ internal sealed partial class LinkBalanceService(
     private static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>An agent that is still here after this time could not reach the other silo.</summary>
+    private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly List<(long Link, string Target, long AskedAt)> _leaving = [];
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var isBusy = false;
@@ -25,13 +30,16 @@ internal sealed partial class LinkBalanceService(
     /// <summary>Returns true if agents were asked to move.</summary>
     private async Task<bool> Step()
     {
+        // This comes before the questions, so that an agent whose link has closed is in its new silo's answer.
+        _leaving.RemoveAll(move => hub.Find(move.Link) is null || time.GetElapsedTime(move.AskedAt) > MoveTimeout);
+        var open = hub.Count;
         var others = members.GetApproximateSiloStatuses(onlyActive: true).Keys.Where(silo => !silo.Equals(members.SiloAddress)).ToList();
         var answers = await Task.WhenAll(others.Select(Ask));
         List<SiloLinks> counts = [.. answers.OfType<SiloLinks>()];
         SetIsolated(LinkBalance.IsIsolated(downtime.IsDatabaseDown, others.Count, counts.Count));
 
         // A silo that does not answer may be overloaded, and moves would add to the work of all.
-        if (counts.Count < others.Count || LinkBalance.Plan(hub.Count, counts) is not { } plan)
+        if (counts.Count < others.Count || LinkBalance.Plan(open, counts, _leaving.ConvertAll(move => move.Target)) is not { } plan)
         {
             return false;
         }
@@ -42,6 +50,7 @@ internal sealed partial class LinkBalanceService(
         foreach (var link in chosen)
         {
             link.AskedToMoveUnder = version;
+            _leaving.Add((link.Address.Id, plan.Master, time.GetTimestamp()));
             _ = link.Channel.Notify(LinkProtocol.Move, new MoveRequest(plan.Master));
         }
 

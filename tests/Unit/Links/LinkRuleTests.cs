@@ -74,6 +74,27 @@ public sealed class LinkRuleTests
     }
 
     [Theory]
+    [InlineData(60, 0, 2), InlineData(60, 1, 3), InlineData(60, 5, 7)]
+    [InlineData(200, 0, 2), InlineData(200, 9, 11), InlineData(3000, 2, 4)]
+    public void A_silo_overfills_no_other_while_its_agents_are_on_their_way(int agents, int stepsToArrive, int stepsToClose)
+    {
+        List<(string Target, int Step)> moves = [];
+        for (var step = 0; step < 500; step++)
+        {
+            var arrived = moves.FindAll(move => step > move.Step + stepsToArrive);
+            var leaving = moves.Where(move => step <= move.Step + stepsToClose).Select(move => move.Target).ToList();
+            var open = agents - moves.Count + leaving.Count;
+            SiloLinks[] others = [new("b", arrived.Count(move => move.Target == "b")), new("c", arrived.Count(move => move.Target == "c"))];
+            Assert.Null(LinkBalance.Plan(others[0].Count, [new("a", open), others[1]]));
+            Assert.Null(LinkBalance.Plan(others[1].Count, [new("a", open), others[0]]));
+
+            if (LinkBalance.Plan(open, others, leaving) is { } plan) moves.AddRange(Enumerable.Repeat((plan.Master, step), plan.Count));
+        }
+
+        Assert.InRange(agents - moves.Count, agents / 3, Math.Max((agents / 3 * 1.2) + 1, (agents / 3) + 10));
+    }
+
+    [Theory]
     [InlineData(true, 0, 0, false), InlineData(true, 2, 0, true), InlineData(true, 2, 1, false), InlineData(false, 2, 0, false)]
     [InlineData(true, 1, 0, true), InlineData(true, 4, 1, true), InlineData(true, 4, 2, false)]
     public void A_silo_is_isolated_without_its_database_and_a_majority(bool isDatabaseDown, int others, int answers, bool expected) =>
