@@ -67,6 +67,11 @@ public sealed class LogSimulationTests(ITestOutputHelper output)
         scenario => LogSimulation.Run(scenario, PlantedFault.All["clears the last copy"]).Violation?
             .StartsWith("Invariant 9", StringComparison.Ordinal) == true);
 
+    // One replica pauses, another is wiped, and all switch over before the first has answered.
+    [Fact]
+    public void A_slow_replica_is_not_cleared_on_the_strength_of_answers_from_before_a_failover() =>
+        Assert.Null(LogSimulation.Run(LogScenario.Of(1799153989), new LogMachinery(LogSimulationCommand.Codec())).Violation);
+
     [Fact]
     public void A_seed_runs_the_same_way_each_time_traced_or_not()
     {

@@ -113,7 +113,8 @@ public sealed partial class Coordinator
 
         if (!IsCatchingUp(metadata))
         {
-            if (!MayClear(metadata, all, next))
+            var isEmpty = metadata.Status is ReplicaStatus.Empty or ReplicaStatus.Starting;
+            if (!isEmpty && !MayClear(metadata, await StillWhole(all, cancellation), next))
                 return health;
             metadata = await BeginLife(line, metadata, cancellation);
         }
@@ -124,12 +125,24 @@ public sealed partial class Coordinator
     private bool IsCatchingUp(ReplicaMetadata metadata) =>
         metadata is { Status: ReplicaStatus.Recovering, IsSuspended: false } && metadata.Incarnation.Number == Proposal;
 
+    /// <summary>
+    /// Asks the whole replicas again. Their first answers may be seconds older than that of a slow replica, and the failover that has
+    /// suspended that one may have taken them too. Clearing it would then leave too few copies for a repair.
+    /// </summary>
+    private async Task<ReplicaHealth[]> StillWhole(ReplicaHealth[] all, CancellationToken cancellation)
+    {
+        var whole = all.Where(health => health.Whole);
+        return await Task.WhenAll(whole.Select(async before =>
+        {
+            var now = await Look(_lines.First(line => line.Name == before.Name), cancellation);
+            var votes = now is { Old: false, Metadata: { } shown } && Votes(shown);
+            return now with { Whole = votes && now.Metadata!.Incarnation == before.Metadata!.Incarnation };
+        }));
+    }
+
     /// <summary>Invariant 9. The replicas that are whole have learned every position below <paramref name="next"/>.</summary>
     private bool MayClear(ReplicaMetadata metadata, ReplicaHealth[] all, long next)
     {
-        if (metadata.Status is ReplicaStatus.Empty or ReplicaStatus.Starting)
-            return true;
-
         // The replica may have acknowledged a write that was still under way when the others were checked.
         if (metadata.IsSuspended && metadata.End >= next && (State != CoordinatorState.Elected || Interlocked.Read(ref _next) != next))
             return false;
