@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Security.Cryptography;
 using MesosOrleans.Metrics;
+using MesosOrleans.Security;
 using Microsoft.Extensions.Logging;
 
 namespace MesosOrleans.Authentication;
@@ -18,6 +19,10 @@ public sealed partial class AuthenticationService(
     /// <summary>No secret has this mark.</summary>
     private const string ResumeMark = "resume";
 
+    /// <summary>Stands between the mark and the ID of a login in a browser.</summary>
+    private const char IdSeparator = '~';
+
+    private readonly long _startedAtSecond = time.GetUtcNow().ToUnixTimeSeconds();
     private readonly ScramKeyring _scram = new(RandomNumberGenerator.GetBytes(32));
     // The same at every silo. Who has a token learns no more of the secret than who has listened to an exchange.
     private readonly ScramKeyring _marks = new([.. "the secrets of sessions"u8]);
@@ -25,6 +30,7 @@ public sealed partial class AuthenticationService(
     private readonly FailedAttempts _attempts = new();
     private readonly ShownSecrets _shown = new(credentials.Find, time);
     private readonly ConcurrentDictionary<string, SessionClaim> _checked = new(StringComparer.Ordinal);
+    private volatile IReadOnlyDictionary<string, Logouts>? _logouts;
 
     /// <summary>A new exchange.</summary>
     public Authenticator Begin() => Begin(findFormer: null);
@@ -35,7 +41,34 @@ public sealed partial class AuthenticationService(
     /// <summary>An exchange has ended well: the principal's session.</summary>
     public SessionToken Succeed(string principal) => Succeed(principal, shownFormer: null);
 
-    internal SessionToken Succeed(string principal, Credential? shownFormer)
+    internal SessionToken Succeed(string principal, Credential? shownFormer) => Give(Admit(principal, shownFormer));
+
+    /// <summary>The login gets an ID, so that a logout ends it and no other.</summary>
+    internal SessionToken SucceedInBrowser(string principal)
+    {
+        var login = Admit(principal, shownFormer: null);
+        return Give(login with { Mark = login.Mark + IdSeparator + RandomNumberGenerator.GetHexString(16) });
+    }
+
+    /// <summary>Null for a login that was not made in a browser.</summary>
+    internal static WebLogin? WebLoginOf(Login login) => login.Mark.Split(IdSeparator) is [_, var id] ? new(id, login.At) : null;
+
+    /// <summary>The login of a token, which may count although the token has expired, because a copy was renewed.</summary>
+    internal Login? LoginIn(string token) => SessionTokens.Read(token, keys.Find)?.Login;
+
+    internal void SetLogouts(IReadOnlyDictionary<string, Logouts> byPrincipal) => _logouts = byPrincipal;
+
+    internal bool IsLoggedOut(Login login)
+    {
+        if (WebLoginOf(login) is not { } web) return false;
+
+        // Until the registry has answered, a login from before this silo's start may have ended.
+        if (_logouts is not { } logouts) return web.At.ToUnixTimeSeconds() < _startedAtSecond;
+
+        return logouts.GetValueOrDefault(login.Principal, Logouts.None).HasEnded(web);
+    }
+
+    private Login Admit(string principal, Credential? shownFormer)
     {
         lock (_attempts)
         {
@@ -43,7 +76,7 @@ public sealed partial class AuthenticationService(
         }
 
         LogAuthenticated(log, principal);
-        return Give(shownFormer is null ? LoginOf(principal) : new(principal, time.GetUtcNow(), MarkOfFormer(shownFormer)));
+        return shownFormer is null ? LoginOf(principal) : new(principal, time.GetUtcNow(), MarkOfFormer(shownFormer));
     }
 
     /// <summary>The login of a principal who has shown the secret just now.</summary>
@@ -52,14 +85,17 @@ public sealed partial class AuthenticationService(
     /// <summary>A session that follows from a login which counts (<see cref="Counts"/>).</summary>
     public SessionToken Give(Login login) => SessionTokens.Make(signer, login, time.GetUtcNow());
 
-    /// <summary>Whether a login still counts: it is not too long ago, and the principal has the same secret.</summary>
+    /// <summary>Whether a login still counts: it is not too long ago or logged out, and the principal has the same secret.</summary>
     public bool Counts(Login login)
     {
         ArgumentNullException.ThrowIfNull(login);
         if (time.GetUtcNow() >= login.At + Login.Lifetime || credentials.Find(login.Principal) is null) return false;
-        if (MarkOf(login.Principal) == login.Mark) return true;
+        if (IsLoggedOut(login)) return false;
 
-        return credentials.FindFormer(login.Principal) is { } former && MarkOfFormer(former) == login.Mark;
+        var mark = login.Mark.Contains(IdSeparator) ? login.Mark.Split(IdSeparator)[0] : login.Mark;
+        if (MarkOf(login.Principal) == mark) return true;
+
+        return credentials.FindFormer(login.Principal) is { } former && MarkOfFormer(former) == mark;
     }
 
     /// <summary>
@@ -150,6 +186,7 @@ public sealed partial class AuthenticationService(
     /// </summary>
     internal string? PrincipalDuringRotation(string? token) =>
         token is not null && SessionTokens.Read(token, keys.Find) is { Login: var login } claim && credentials.IsInFile(login.Principal)
+        && WebLoginOf(login) is null
         && MarkOf(login.Principal) != login.Mark && claim.Expires + (SessionTokens.Lifetime / 2) > time.GetUtcNow()
             ? login.Principal
             : null;

@@ -65,6 +65,12 @@ public static class RecordKinds
     /// <summary>Changes with each write of the access and node records.</summary>
     internal static readonly RecordKind<Guid> AccessWriter = new("access-writer");
 
+    /// <summary>By principal.</summary>
+    internal static readonly RecordKind<Security.Logouts> Logouts = new("logouts");
+
+    /// <summary>Rises with each logout.</summary>
+    internal static readonly RecordKind<long> LogoutsRevision = new("logouts-revision");
+
     /// <summary>By node ID.</summary>
     internal static readonly RecordKind<Security.StoredNode> Node = new("node");
 
@@ -89,6 +95,12 @@ public static class RecordKinds
 
     /// <summary>Set by a restore: frameworks that the backup lacks may return until the registrar deletes this.</summary>
     public static readonly RecordKind<bool> RestoreGrace = new("restore-grace");
+
+    /// <summary>Set in a backup: when it was taken.</summary>
+    internal static readonly RecordKind<DateTimeOffset> BackupTime = new("backup-time");
+
+    /// <summary>Set by a restore, so that each silo compares the rights with what it remembers.</summary>
+    internal static readonly RecordKind<Security.RestoredRights> RestoredRights = new("restored-rights");
 
     /// <summary>Set by <c>mesos migrate</c>.</summary>
     public static readonly RecordKind<Takeover> Takeover = new("takeover");

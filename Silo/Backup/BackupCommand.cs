@@ -15,6 +15,7 @@ internal static class BackupCommand
     public static async Task<int> Run(FlagValues flags, CancellationToken cancellation)
     {
         await using var log = await OpenLog.ToRead(flags, cancellation);
+        var takenAt = TimeProvider.System.GetUtcNow();
         var registry = await OfflineRegistry.Read(log.Inspection, cancellation);
         if (!RegistryMigration.IsDone(registry.Records) || registry.Records.Find(RecordKinds.OrdersImport.Name) is null)
         {
@@ -22,7 +23,9 @@ internal static class BackupCommand
                 + "Start all silos with this version, which copies them there, and try again");
         }
 
-        BackupFile.Write(flags.Positional[0], registry);
+        var dated = new RegistryDraft(registry);
+        dated.Write([.. OfflineRegistry.Records.Put(registry.Records, RecordKinds.BackupTime, takenAt)]);
+        BackupFile.Write(flags.Positional[0], dated.ToRegistry());
         await Console.Out.WriteLineAsync($"Saved {Describe(registry)} to {flags.Positional[0]}.");
         await BackupKeys.Report(registry, flags);
         return ExitCodes.Ok;

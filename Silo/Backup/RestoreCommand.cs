@@ -2,9 +2,11 @@ using MesosOrleans.Flags;
 using MesosOrleans.Log;
 using MesosOrleans.Machines;
 using MesosOrleans.Registrar;
+using MesosOrleans.Security;
 using MesosOrleans.Services;
 using MesosOrleans.Silo.Membership;
 using MesosOrleans.Silo.ReplicatedLog;
+using MesosOrleans.Silo.Security;
 using MesosOrleans.Storage;
 using MesosOrleans.Terminal;
 
@@ -19,11 +21,12 @@ internal static class RestoreCommand
 
     public static async Task<int> Run(FlagValues flags, CancellationToken cancellation)
     {
-        var registry = Prepare(BackupFile.Read(flags.Positional[0]));
+        var registry = MarkRights(Prepare(BackupFile.Read(flags.Positional[0])));
         await StartLog(registry, flags, cancellation);
         await Console.Out.WriteLineAsync($"Restored {BackupCommand.Describe(registry)}.\n"
             + "Start the silos without --registry_strict until all agents are back, or agents that joined after the backup are shut down.");
         await BackupKeys.Report(registry, flags, isRestore: true);
+        await ReportRights(registry);
         await ReportPrivileges(registry);
         return ExitCodes.Ok;
     }
@@ -106,13 +109,32 @@ internal static class RestoreCommand
             [.. codec.GetAll(saved.Records, kind).SelectMany(pair => codec.Put(saved.Records, kind, change(pair.Value), pair.Key))]);
     }
 
-    /// <summary>Nothing remembers a revocation that came after the backup, and most privileges amount to root.</summary>
+    private static Registry MarkRights(Registry saved)
+    {
+        var codec = OfflineRegistry.Records;
+        var mark = new RestoredRights(Guid.NewGuid(), codec.Get(saved.Records, RecordKinds.BackupTime), GrantRecords.In(saved.Records));
+        var draft = new RegistryDraft(saved);
+        draft.Write([.. codec.Put(saved.Records, RecordKinds.RestoredRights, mark)]);
+        return draft.ToRegistry();
+    }
+
+    private static async Task ReportRights(Registry registry)
+    {
+        var grants = GrantRecords.In(registry.Records).Count;
+        var secrets = registry.Records.OfKind(RecordKinds.Secret.Name).Count();
+        if (grants + secrets == 0) return;
+
+        await Console.Out.WriteLineAsync($"The backup has grants ({grants}) and secrets ({secrets}). The silos end those again that their "
+            + $"security/{RightsMemory.FileName} shows as revoked, removed or replaced. Repeat the changes that are newer than that file.");
+    }
+
+    /// <summary>The security folder may be older than a revocation, and most privileges amount to root.</summary>
     private static async Task ReportPrivileges(Registry registry)
     {
         var grants = OfflineRegistry.Records.GetAll(registry.Records, RecordKinds.Privileges).Values.ToList();
         if (grants.Count == 0) return;
 
-        await Console.Out.WriteLineAsync("These privileges apply again. Repeat each 'mesos privilege revoke' that came after the backup:");
+        await Console.Out.WriteLineAsync("The backup has these privileges. Check 'mesos privilege list' when the silos have started:");
         foreach (var grant in grants.OrderBy(grant => grant.Role, StringComparer.Ordinal))
         {
             await Console.Out.WriteLineAsync(TerminalText.Escape($"  {grant.Role}: {string.Join(',', grant.Privileges)}"));

@@ -37,8 +37,12 @@ internal sealed class GrantRoutes(ApiRequest request)
         }
     }
 
-    private async Task<IResult> Set(string role, PublishGrant? grant) => await _grain.SetGrant(role, grant) is { Refusal: not null } refused
-        ? throw MarathonException.Of(refused)
-        : ApiRequest.Json(
+    private async Task<IResult> Set(string role, PublishGrant? grant)
+    {
+        if (await _grain.SetGrant(role, grant) is { Refusal: not null } refused) throw MarathonException.Of(refused);
+
+        await request.Service<Security.RightsMemory>().Remember();
+        return ApiRequest.Json(
             new MessageAnswer(grant is null ? $"Removed the grant of role {role}." : $"Role {role} may publish {grant}."));
+    }
 }

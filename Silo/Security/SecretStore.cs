@@ -82,6 +82,8 @@ internal sealed partial class SecretStore(
 
     private SecretResult Decrypt(StoredSecret secret)
     {
+        if (secret.Sealed is []) return new(null, "it was replaced after the backup that the cluster was restored from; set it again");
+
         try
         {
             return !IsConfidential ? new(null, NotConfidential)

@@ -11,6 +11,10 @@ internal sealed record SiloSyncReport([property: Id(0)] long Access, [property: 
     /// <summary>Its cluster keys, once there are several. A silo of an earlier release reports none.</summary>
     [Id(4)]
     public string[] ClusterKeys { get => field ?? []; init; }
+
+    /// <summary>Null for a silo of an earlier release, which takes no cookie that a logout can end.</summary>
+    [Id(5)]
+    public long? Logouts { get; init; }
 }
 
 /// <summary>What a silo says about itself.</summary>
@@ -42,7 +46,7 @@ internal sealed class SiloSyncGrain(ISiloStatusOracle silos, TimeProvider time) 
         var presence = report.Presence is { } said ? said with { ClockOffset = said.SentAt - time.GetUtcNow() } : null;
         _reports[silo] = report with { Presence = presence };
         _reports = silos.GetApproximateSiloStatuses(onlyActive: true).Keys
-            .ToDictionary(one => one, one => _reports.GetValueOrDefault(one) ?? new(0, 0, []));
+            .ToDictionary(one => one, one => _reports.GetValueOrDefault(one) ?? new(0, 0, []) { Logouts = 0 });
         return Task.FromResult(_reports.Values.ToArray());
     }
 }

@@ -7,7 +7,8 @@ namespace MesosOrleans.Silo.Security;
 
 /// <summary>Keeps this silo's copies of the access records, the secrets and their keys current, and its certificate valid.</summary>
 internal sealed partial class SiloSyncService(
-    SecretStore secrets, IGrainFactory grains, ILocalSiloDetails local, IHostApplicationLifetime lifetime, TimeProvider time,
+    SecretStore secrets, LogoutStore logouts, RightsMemory rights, IGrainFactory grains, ILocalSiloDetails local,
+    IHostApplicationLifetime lifetime, TimeProvider time,
     ILogger<SiloSyncService> log, Storage.ClusterStore? database = null, SiloIdentity? identity = null, AccessStore? access = null,
     NodeConnections? connections = null, UserStreams? streams = null, TlsIdentity? tls = null) : BackgroundService, ISecretSource
 {
@@ -35,11 +36,13 @@ internal sealed partial class SiloSyncService(
     public async Task<bool> Spread(SealingKey? key = null)
     {
         var (accessRevision, secretsRevision) = (identity?.View.State.Revision ?? 0, secrets.Catalog.Head.Revision);
+        var logoutsRevision = logouts.Revision;
         for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < SpreadTimeout; await Task.Delay(PollInterval, time))
         {
             try
             {
                 if (Array.TrueForAll(await Exchange(), one => one.Access >= accessRevision && one.Secrets >= secretsRevision
+                    && (one.Logouts is null || one.Logouts >= logoutsRevision)
                     && (key is null || one.Keys.Concat(one.ClusterKeys).Contains(key.Format())))) return true;
             }
             catch (Exception e) when (e is OrleansException or TimeoutException)
@@ -54,7 +57,7 @@ internal sealed partial class SiloSyncService(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         // A lone silo without users pays nothing until a launch needs a secret.
-        if (identity is null && database is null) await _needed.Task.WaitAsync(stoppingToken);
+        if (identity is null && database is null && !rights.HasFile) await _needed.Task.WaitAsync(stoppingToken);
         // The certificate must not wait for a registry that is down.
         await Task.WhenAll(Repeat(Sync, stoppingToken), Repeat(() => Task.Run(Save, stoppingToken), stoppingToken));
     }
@@ -80,12 +83,15 @@ internal sealed partial class SiloSyncService(
     private async Task Sync()
     {
         if (!lifetime.ApplicationStarted.IsCancellationRequested) return;
+        await logouts.Refresh();
         if (access is not null) await RefreshAccess(access);
+        // This comes before the secrets are handed out, because a restore may have brought back ended ones.
+        await rights.Sync();
         var isUsed = (await secrets.Refresh()).Head.Revision > 0;
         if (!isUsed && access is not null) await secrets.AdoptKey();
         try
         {
-            if (isUsed || access is not null) await Exchange();
+            if (isUsed || access is not null || logouts.Revision > 0) await Exchange();
             secrets.WarnIfKeyIsMissing();
         }
         finally
@@ -125,6 +131,7 @@ internal sealed partial class SiloSyncService(
         var own = head.KeyIds.Where(_ => secrets.IsConfidential).Select(secrets.Keys.Find).OfType<SealingKey>();
         var report = new SiloSyncReport(_savedRevision, head.Revision, [.. own.Select(key => key.Format())])
         {
+            Logouts = logouts.Revision,
             Presence = identity is null ? null : new(identity.Self.Address, Flags.ProgramFlags.Version, time.GetUtcNow(), TimeSpan.Zero),
             ClusterKeys = identity?.Keys.All is { Length: > 1 } keys ? [.. keys.Select(key => key.Format())] : [],
         };

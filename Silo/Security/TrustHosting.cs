@@ -13,6 +13,8 @@ internal static class TrustHosting
     {
         services.AddSingleton(new SecretKeyFile(SecurityFolder.OfWorkDir(flags.Get(SiloFlags.WorkDir)).SecretsKey));
         services.AddSingleton<SecretStore>().AddSingleton<SecretWriter>().AddSingleton<SecretUse>().AddSingleton<SiloSyncService>();
+        services.AddSingleton<LogoutStore>();
+        services.AddSingleton<RightsMemory>();
         services.AddSingleton<ISecretSource>(provider => provider.GetRequiredService<SiloSyncService>());
         services.AddHostedService(provider => provider.GetRequiredService<SiloSyncService>());
         if (identity is null) return;

@@ -37,7 +37,7 @@ internal sealed partial class PrivilegeRoutes(
 
         grant = grant with { Privileges = [.. grant.Privileges.Distinct()] };
         await store.Set(grant.Role, grant);
-        return Changed($"Role {grant.Role} has the privileges {string.Join(',', grant.Privileges)}.");
+        return await Changed($"Role {grant.Role} has the privileges {string.Join(',', grant.Privileges)}.");
     }
 
     private async Task<IResult> Revoke(string role)
@@ -48,11 +48,12 @@ internal sealed partial class PrivilegeRoutes(
             .Select(grant => $" It still inherits {string.Join(',', grant.Privileges)} from role {grant.Role}."));
         if (!isRemoved) throw new ApiException(404, $"Role '{role}' has no privileges of its own.{inherited}");
 
-        return Changed($"Removed the privileges of role {role}. Its running tasks keep theirs.{inherited}");
+        return await Changed($"Removed the privileges of role {role}. Its running tasks keep theirs.{inherited}");
     }
 
-    private IResult Changed(string change)
+    private async Task<IResult> Changed(string change)
     {
+        await request.Service<Security.RightsMemory>().Remember();
         LogChange(log, request.Principal ?? "(nobody)", change);
         return ApiRequest.Json(new MessageAnswer(change));
     }

@@ -118,7 +118,7 @@ internal sealed class ServicesGrain(
 
     public Task<RouteUpdate?> ReadRoutes(RouteCursor cursor, string[] lagging) => _scheduler.ReadRoutes(cursor, lagging);
 
-    public Task<PublishGrant[]> ReadGrants() => _scheduler.Ask((machine, _) => machine.Services.Publishing.Grants);
+    public Task<PublishGrant[]> ReadGrants() => Read(machine => machine.Services.Publishing.Grants);
 
     public Task<ServiceResult> SetGrant(string role, PublishGrant? grant) =>
         _scheduler.Ask((machine, _) => machine.Services.Publishing.SetGrant(role, grant));

@@ -113,8 +113,11 @@ internal sealed class QueueRoutes(ApiRequest request)
                 400, $"The parameter 'since' is '{text}': expected a day from {oldest:yyyy-MM-dd} to {today:yyyy-MM-dd}");
     }
 
-    private async Task<IResult> Set(string role, QueueGrant? grant, string message) =>
-        await _queue.SetQueueGrant(role, grant) is { Refusal: not null } refused
-            ? throw MarathonException.Of(refused)
-            : Json(new MessageAnswer(message));
+    private async Task<IResult> Set(string role, QueueGrant? grant, string message)
+    {
+        if (await _queue.SetQueueGrant(role, grant) is { Refusal: not null } refused) throw MarathonException.Of(refused);
+
+        await request.Service<Security.RightsMemory>().Remember();
+        return Json(new MessageAnswer(message));
+    }
 }

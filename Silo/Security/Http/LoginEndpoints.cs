@@ -15,16 +15,7 @@ internal static class LoginEndpoints
             callers.IsOn ? Page(http, to, problem: null, StatusCodes.Status200OK) : TypedResults.Redirect(LoginPage.Wanted(to)))
             .WithAccess(HttpAccess.Open);
         app.MapPost(LoginPage.Path, LogIn).WithAccess(HttpAccess.Open);
-        app.MapPost("/ui/logout", static IResult (HttpContext http, SessionCookie cookie) =>
-        {
-            if (IsForeign(http))
-            {
-                return Foreign();
-            }
-
-            cookie.Delete(http);
-            return SeeOther(http, LoginPage.Path);
-        }).WithAccess(HttpAccess.Open);
+        app.MapPost("/ui/logout", LogOut).WithAccess(HttpAccess.Open);
         app.MapGet("/ui/session", static () => TypedResults.NoContent()).WithAccess(HttpAccess.Read);
         MapSignOn(app, LoginPage.SignOnPath, static (flow, http) => flow.Begin(http, LoginPage.Wanted(http.Request.Query["to"])));
         MapSignOn(app, LoginPage.CodePath, static (flow, http) => flow.Begin(http, page: null));
@@ -82,8 +73,29 @@ internal static class LoginEndpoints
             return Page(http, form["to"], "The principal or the secret is wrong.", StatusCodes.Status401Unauthorized);
         }
 
-        cookie.Write(http, authentication.Succeed(shown.Principal));
+        cookie.Begin(http, shown.Principal);
         return SeeOther(http, LoginPage.Wanted(form["to"]));
+    }
+
+    private static async Task<IResult> LogOut(HttpContext http, SessionCookie cookie)
+    {
+        if (IsForeign(http))
+        {
+            return Foreign();
+        }
+
+        try
+        {
+            await cookie.End(http);
+            return SeeOther(http, LoginPage.Path);
+        }
+        catch (Exception e)
+        {
+            // The cookie stays, because only its owner can repeat the logout.
+            return TypedResults.Text(
+                $"You may still be logged in, because the logout was not stored: {e.Message}\nReload this page to try again.\n",
+                statusCode: StatusCodes.Status503ServiceUnavailable);
+        }
     }
 
     private static bool IsForeign(HttpContext http) => ForeignPage.Sent(

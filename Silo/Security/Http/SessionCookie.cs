@@ -7,11 +7,14 @@ namespace MesosOrleans.Silo.Security.Http;
 /// The session of somebody who has logged in, in a browser. It is the same token that clients of the gateways have: every silo can check it without a key that all of them share. A silo that is shown one in
 /// the second half of its life puts one of its own in its place.
 /// </summary>
-internal sealed class SessionCookie(AuthenticationService authentication, ISiloGateways cluster, TimeProvider time)
+internal sealed class SessionCookie(
+    AuthenticationService authentication, ISiloGateways cluster, LogoutStore logouts, SiloSyncService sync, TimeProvider time)
 {
+    private static readonly TimeSpan StoreTimeout = TimeSpan.FromSeconds(15);
+
     public Login? Read(HttpContext http)
     {
-        if (authentication.ClaimOf(http.Request.Cookies[Name]) is not { } claim)
+        if (authentication.ClaimOf(http.Request.Cookies[Name]) is not { } claim || AuthenticationService.WebLoginOf(claim.Login) is null)
         {
             return null;
         }
@@ -24,9 +27,23 @@ internal sealed class SessionCookie(AuthenticationService authentication, ISiloG
         return claim.Login;
     }
 
-    public void Write(HttpContext http, SessionToken session) => http.Response.Cookies.Append(Name, session.Text, OptionsOf(http));
+    /// <summary>Starts the session of a principal who has just logged in.</summary>
+    public void Begin(HttpContext http, string principal) => Write(http, authentication.SucceedInBrowser(principal));
 
-    public void Delete(HttpContext http) => http.Response.Cookies.Delete(Name, OptionsOf(http));
+    /// <summary>Ends the login on all silos, with every copy and renewal of its cookie.</summary>
+    public async Task End(HttpContext http)
+    {
+        var login = authentication.LoginIn(http.Request.Cookies[Name] ?? "");
+        if (login is not null && AuthenticationService.WebLoginOf(login) is { } web)
+        {
+            await logouts.End(login.Principal, web).WaitAsync(StoreTimeout, time);
+            await sync.Spread();
+        }
+
+        http.Response.Cookies.Delete(Name, OptionsOf(http));
+    }
+
+    private void Write(HttpContext http, SessionToken session) => http.Response.Cookies.Append(Name, session.Text, OptionsOf(http));
 
     // Cookies do not tell the ports of a host apart: two clusters on one machine have two names.
     private string Name => $"mesos-session-{cluster.ClusterId[..Math.Min(8, cluster.ClusterId.Length)]}";

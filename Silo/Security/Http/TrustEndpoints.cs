@@ -62,6 +62,7 @@ internal static partial class TrustEndpoints
     public static async Task<MessageAnswer> Publish(this ApiRequest request, string text)
     {
         LogChange(request.Service<ILogger<AccessStore>>(), request.Principal ?? "(nobody)", text);
+        await request.Service<RightsMemory>().Remember();
         return new(await request.Service<SiloSyncService>().Spread() ? text : $"{text} A silo has not confirmed this yet.");
     }
 

@@ -12,7 +12,7 @@ namespace MesosOrleans.Silo.Security.SignOn;
 
 /// <summary>Sends a browser to the provider, and on its return gives it a session, or a code for <c>mesos login</c>.</summary>
 internal sealed partial class SignOnFlow(
-    SiloIdentity identity, AccessStore store, SiloSyncService sync, AuthenticationService authentication, SessionCookie session,
+    SiloIdentity identity, AccessStore store, SiloSyncService sync, SessionCookie session,
     AuditLog audit, TimeProvider time, ILogger<SignOnFlow> log) : IDisposable
 {
     /// <summary>One value serves all tabs of a browser, so logins that nobody finishes leave no pile of cookies.</summary>
@@ -183,7 +183,7 @@ internal sealed partial class SignOnFlow(
 
     private StatusCodeHttpResult StartSession(HttpContext http, string user, string page)
     {
-        session.Write(http, authentication.Succeed(user));
+        session.Begin(http, user);
         return LoginEndpoints.SeeOther(http, page);
     }
 

@@ -1,0 +1,25 @@
+using System.Collections.Immutable;
+using MesosOrleans.Registrar;
+using MesosOrleans.Routing;
+using MesosOrleans.Services;
+
+namespace MesosOrleans.Silo.Security;
+
+/// <summary>The roles' privileges and their grants of ports and of the queue, as texts that can be compared and stored again.</summary>
+internal static class GrantRecords
+{
+    private static readonly string[] Kinds = [RecordKinds.Privileges.Name, PublishGrant.Kind.Name, QueueGrant.Kind.Name];
+
+    public static (string Kind, string? Key)[] Selection => [.. Kinds.Select(kind => (kind, (string?)null))];
+
+    /// <summary>By kind and role, with a space between them.</summary>
+    public static ImmutableDictionary<string, string> In(RecordTable table) => Kinds.SelectMany(table.OfKind)
+        .ToImmutableDictionary(record => $"{record.Kind} {record.Key}", record => Convert.ToBase64String(record.Value!));
+
+    /// <summary>A null value removes the grant.</summary>
+    public static void Stage(FencedRecords<string> records, string key, string? value)
+    {
+        var kindAndRole = key.Split(' ', 2);
+        records.Stage(kindAndRole[0], kindAndRole[1], value is null ? null : Convert.FromBase64String(value));
+    }
+}
