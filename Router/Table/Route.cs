@@ -31,6 +31,6 @@ internal sealed class Route(PublishedRoute published, Upstream upstream)
     {
         X509Certificate2Collection chain = [];
         chain.ImportFromPem(pem);
-        return TlsSettings.Context(X509Certificate2.CreateFromPem(pem, pem), chain);
+        return TlsSettings.ContextWithChain(X509Certificate2.CreateFromPem(pem, pem), [.. chain.Skip(1)]);
     }
 }

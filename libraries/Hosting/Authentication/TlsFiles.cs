@@ -9,7 +9,11 @@ namespace MesosOrleans.Connection;
 
 internal sealed record TlsMaterial(X509Certificate2? Own, X509Certificate2Collection Authorities)
 {
-    public SslStreamCertificateContext Context => field ??= TlsSettings.Context(Own!, Authorities);
+    /// <summary>The certificates that follow <see cref="Own"/> in its file. Without any, its issuers are taken from the CA's file.</summary>
+    public X509Certificate2[] Chain { get; init; } = [];
+
+    public SslStreamCertificateContext Context =>
+        field ??= Chain is [] ? TlsSettings.Context(Own!, Authorities) : TlsSettings.ContextWithChain(Own!, Chain);
 }
 
 /// <summary>
@@ -96,7 +100,8 @@ internal sealed partial class TlsFiles
         var authorities = Use(_authorityName, () =>
             Certificates.Parse(texts.Authorities) is { Count: > 0 } all ? all : throw new IOException("there is no certificate in it"));
         var own = texts.Certificate is { } pem ? Use(_ownName, () => X509Certificate2.CreateFromPem(pem, texts.Key ?? pem)) : null;
-        return new(own, authorities);
+        var inFile = Use(_ownName, () => Certificates.Parse(texts.Certificate ?? ""));
+        return new(own, authorities) { Chain = [.. inFile.Skip(1)] };
     }
 
     [LoggerMessage(7301, LogLevel.Information, "Reloaded the TLS files; the certificate is valid until {Expires:u}")]

@@ -1,5 +1,7 @@
+using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 
 namespace MesosOrleans.Connection;
@@ -56,8 +58,25 @@ internal static class TlsSettings
     public static SslStreamCertificateContext Context(X509Certificate2 own, X509Certificate2Collection issuers) =>
         SslStreamCertificateContext.Create(own, issuers, offline: true);
 
+    /// <summary>
+    /// The certificate to show, followed by exactly this chain. .NET would build a chain of its own, which ends at the first root that
+    /// this machine trusts, and so lacks the cross-signed certificate that older clients need.
+    /// </summary>
+    public static SslStreamCertificateContext ContextWithChain(X509Certificate2 own, X509Certificate2[] chain)
+    {
+        var context = Context(own, [.. chain]);
+        var built = context.IntermediateCertificates.Select(certificate => certificate.Thumbprint);
+        if (!built.SequenceEqual(chain.Select(certificate => certificate.Thumbprint))) IntermediatesOf(context) = new(chain);
+
+        return context;
+    }
+
     /// <summary>A chain that trusts only these CAs.</summary>
     public static X509Chain Chain(X509Certificate2Collection authorities) => new() { ChainPolicy = Policy(authorities) };
+
+    // .NET has no public way to set the chain (dotnet/runtime issue 59906). The native compiler resolves this without reflection.
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "<IntermediateCertificates>k__BackingField")]
+    private static extern ref ReadOnlyCollection<X509Certificate2> IntermediatesOf(SslStreamCertificateContext context);
 
     private static X509ChainPolicy Policy(X509Certificate2Collection? authorities)
     {
