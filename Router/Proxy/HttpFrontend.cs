@@ -138,7 +138,7 @@ internal sealed class HttpFrontend : IConnectionListenerFactory, IHostLifetime, 
     private ValueTask<SslServerAuthenticationOptions> ChooseCertificate(TlsHandshakeCallbackContext hello)
     {
         var port = ((IPEndPoint)hello.Connection.LocalEndPoint!).Port;
-        var name = hello.ClientHelloInfo.ServerName;
+        var name = HostNames.AsSent(hello.ClientHelloInfo.ServerName);
         if (_context.Table.FindCertificate(port, name) is { } found) return new(TlsSettings.Server(found));
 
         var message = $"no service on port {port} has a certificate for the name '{Uri.EscapeDataString(name)}'";

@@ -1,3 +1,5 @@
+using MesosOrleans.Connection;
+
 namespace MesosOrleans.Http;
 
 /// <summary>
@@ -12,6 +14,6 @@ public static class ForeignPage
     /// <param name="mode"><c>Sec-Fetch-Mode</c>; null if it is missing.</param>
     /// <param name="changes">Whether it changes something: then a link on another page counts too, which may lead to what can only be read.</param>
     public static bool Sent(string? host, string? origin, string? site, string? mode, bool changes) =>
-        (origin is not null && (!Uri.TryCreate(origin, UriKind.Absolute, out var from) || from.Authority != host))
+        (origin is not null && (!Uri.TryCreate(origin, UriKind.Absolute, out var from) || from.Authority != HostNames.AsSent(host ?? "")))
         || (site is "cross-site" or "same-site" && (changes || mode != "navigate"));
 }

@@ -58,6 +58,14 @@ public sealed class HttpDoorTests
     public void A_browser_says_when_another_page_has_made_it_ask(string? origin, string? site, string? mode, bool changes, bool expected) =>
         Assert.Equal(expected, ForeignPage.Sent("silo:5050", origin, site, mode, changes));
 
+    [Theory, InlineData("xn--bcher-kva.test"), InlineData("mesos.xn--p1ai:5050")]
+    public void A_page_at_an_international_name_is_not_foreign_to_itself(string host)
+    {
+        var decoded = Microsoft.AspNetCore.Http.HostString.FromUriComponent(host).Value;
+
+        Assert.False(ForeignPage.Sent(decoded, $"https://{host}", "same-origin", "cors", changes: true));
+    }
+
     [Fact]
     public void A_table_has_an_entry_or_a_family_or_nothing()
     {
