@@ -1,13 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
+using MesosOrleans.Connection;
 using MesosOrleans.Router.Logs;
 using MesosOrleans.Router.Network;
 
 namespace MesosOrleans.Router.Names;
 
 /// <summary>
-/// Asks the servers for other domains. The next one is asked as soon as one is slow, and the first answer counts. Whoever has answered
-/// in place of an earlier server is then asked first for a while, so a dead server delays one query and not all.
+/// Asks the servers for other domains. The next one is asked as soon as one is slow or cannot help, and the first real answer counts.
+/// Whoever has answered in place of a silent server is then asked first for a while, so a dead server delays one query and not all.
 /// </summary>
 internal sealed class DnsForwarders(IPEndPoint[] servers)
 {
@@ -20,12 +21,14 @@ internal sealed class DnsForwarders(IPEndPoint[] servers)
 
     public IPEndPoint[] Servers => servers;
 
-    /// <summary>Returns null if no server has answered.</summary>
+    /// <summary>Returns a server's refusal or failure only if none could help, and null if all were silent.</summary>
     public async Task<byte[]?> Ask(byte[] query, bool isTcp)
     {
         var first = _preference is var preference && Environment.TickCount64 < preference.Until ? preference.Index : 0;
         using var timeout = new CancellationTokenSource(Timeout);
         Dictionary<Task<byte[]?>, int> asking = [];
+        byte[]? failure = null;
+        var isFirstSilent = true;
         for (var turn = 0; turn < servers.Length || asking.Count > 0; turn++)
         {
             var index = (first + turn) % servers.Length;
@@ -38,13 +41,21 @@ internal sealed class DnsForwarders(IPEndPoint[] servers)
             asking.Remove(done, out var server);
             if (await done is not { } answer) continue;
 
-            if (server != first) Prefer(server, over: first);
+            isFirstSilent &= server != first;
+            if (DnsAnswers.FindFailure(answer) is { } reason)
+            {
+                FailureLog.Write($"forwarder {server}", $"the DNS forwarder {servers[server]} {reason}");
+                failure ??= answer;
+                continue;
+            }
+
+            if (isFirstSilent) Prefer(server, over: first);
             await timeout.CancelAsync();
             return answer;
         }
 
-        FailureLog.Write("forwarders", "no server of --dns_forwarders has answered");
-        return null;
+        if (failure is null) FailureLog.Write("forwarders", "no server of --dns_forwarders has answered");
+        return failure;
     }
 
     private static async Task<byte[]?> Ask(IPEndPoint server, byte[] query, bool isTcp, CancellationToken cancel)

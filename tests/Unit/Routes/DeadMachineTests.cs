@@ -105,7 +105,12 @@ public sealed class DeadMachineTests
         var forwarders = new Router.Names.DnsForwarders(servers);
         _ = Task.Run(async () =>
         {
-            while (await alive.ReceiveAsync() is var query) await alive.SendAsync(query.Buffer, query.RemoteEndPoint);
+            while (await alive.ReceiveAsync() is var query)
+            {
+                // It is a response, and recursion is available.
+                query.Buffer.AsSpan(2, 2).Fill(0x80);
+                await alive.SendAsync(query.Buffer, query.RemoteEndPoint);
+            }
         });
 
         Assert.NotNull(await forwarders.Ask(new byte[20], isTcp: false));
