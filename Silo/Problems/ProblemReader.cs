@@ -6,6 +6,7 @@ using MesosOrleans.Flags;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
+using MesosOrleans.Security;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Silo.Cluster;
@@ -51,7 +52,7 @@ internal sealed class ProblemReader(
         var supply = Part("agents", true, () => supplies.Read(default), new([]));
         var machines = Part("machines", isWhole, () => grains.Machines().Read(brief: false), new());
         var replicas = Part("the log", isOperator, ReadLog, null);
-        var joined = Part("certificates", isOperator && nodes is not null, ReadNodes, []);
+        var joined = Part("certificates", isOperator && nodes is not null, async () => await ReadNodes(await supply), []);
         var facts = await work with
         {
             Agents = (await supply).Agents,
@@ -136,10 +137,12 @@ internal sealed class ProblemReader(
             [.. silent.Select(one => $"replica {one.Name} does not vote: {one.Problem ?? $"it is {one.Metadata?.Status}"}")]);
     }
 
-    private async Task<(string, DateTimeOffset, TimeSpan)[]> ReadNodes()
+    /// <summary>A node whose agent has left renews nothing, and gets a new certificate if it ever returns.</summary>
+    private async Task<(string, DateTimeOffset, TimeSpan)[]> ReadNodes(Supply supply)
     {
+        var withAgent = supply.Agents.Select(agent => NodeLife.NodeOf(agent.Info)).ToHashSet();
         var (view, lifetime) = (await nodes!.Refresh(), flags.Get(JoinFlags.CertificateLifetime));
-        return [.. (await nodes.Nodes([null])).Values.Where(one => !view.IsRemoved(one.Id))
+        return [.. (await nodes.Nodes([null])).Values.Where(one => withAgent.Contains(one.Id) && !view.IsRemoved(one.Id))
             .Select(one => ($"agent {one.Names.FirstOrDefault(one.Id)}", one.Expires, lifetime))];
     }
 
