@@ -52,14 +52,23 @@ internal sealed class SignOnClaims(params JsonElement[] sources)
             + "Ask an operator to check your groups, and --groups_claim and --scopes of 'mesos sso set'.";
     }
 
-    /// <summary>A claim's name may hold dots, as a URL does, or be a path into nested objects.</summary>
+    /// <summary>A path leads into nested objects, and each of its names may hold dots itself, as a URL or a client's ID does.</summary>
     private static JsonElement? FindIn(JsonElement source, string path)
     {
         if (source.ValueKind != JsonValueKind.Object) return null;
         if (source.TryGetProperty(path, out var value)) return value.ValueKind == JsonValueKind.Null ? null : value;
 
-        return path.Split('.', 2) is [var first, var rest] && source.TryGetProperty(first, out var inner) ? FindIn(inner, rest) : null;
+        for (var dot = path.IndexOf('.'); dot >= 0; dot = path.IndexOf('.', dot + 1))
+        {
+            if (source.TryGetProperty(path[..dot], out var inner) && FindIn(inner, path[(dot + 1)..]) is { } found) return found;
+        }
+
+        return null;
     }
+
+    /// <summary>Zitadel maps each role to the organizations that have granted it. A role with false or with nothing is not held.</summary>
+    private static bool IsHeld(JsonProperty role) =>
+        role.Value.ValueKind == JsonValueKind.True || (role.Value.ValueKind == JsonValueKind.Object && role.Value.GetPropertyCount() > 0);
 
     private JsonElement? Find(string claim) => sources.Select(source => FindIn(source, claim)).FirstOrDefault(value => value is not null);
 
@@ -78,6 +87,7 @@ internal sealed class SignOnClaims(params JsonElement[] sources)
     {
         if (provider.GroupsClaim == Email && !SaysEmailIsVerified(true)) return [];
         if (Find(provider.GroupsClaim) is not { } value) return [];
+        if (value.ValueKind == JsonValueKind.Object) return [.. value.EnumerateObject().Where(IsHeld).Select(role => role.Name)];
 
         // Some providers send a single group without a list.
         JsonElement[] items = value.ValueKind == JsonValueKind.Array ? [.. value.EnumerateArray()] : [value];

@@ -120,12 +120,12 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         return await _mesos.Start("silo --work_dir=silo");
     }
 
-    private async Task StartProvider()
+    private async Task StartProvider(string userInfo = "plain")
     {
         _provider = TestProgram.StartCommand(
         [
             "env", $"--chdir={_mesos.Folder}", "node", $"{Repository.Root}/tests/Ui/oidc-provider.mjs",
-            $"{Repository.Root}/artifacts/oidc-provider", $"{_providerPort}", $"{_origin}/ui/login/callback",
+            $"{Repository.Root}/artifacts/oidc-provider", $"{_providerPort}", $"{_origin}/ui/login/callback", userInfo,
         ]);
         await _provider.Says("provider ready");
     }
@@ -188,8 +188,8 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await admin.Button("Log in").ClickAsync();
         await admin.Live();
 
-        // The provider returns with another signing key. A second login does not end the first.
-        await StartProvider();
+        // The provider returns with another signing key, and now signs its UserInfo. A second login does not end the first.
+        await StartProvider("signed");
         await ada.Page.GotoAsync("/ui/login/sso");
         await Enter(ada, "1");
         await ada.Live();

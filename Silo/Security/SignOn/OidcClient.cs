@@ -20,6 +20,10 @@ internal sealed class OidcClient : IDisposable
     public const string SecretContext = "client secret";
 
     private const string DiscoveryPath = "/.well-known/openid-configuration";
+
+    /// <summary>Entra ID's endpoints for all tenants have this in their issuer, and each token then names its own tenant.</summary>
+    private const string AnyTenant = "{tenantid}";
+
     private const int MaxAnswerBytes = 1 << 20, MaxShownError = 300;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
@@ -50,6 +54,12 @@ internal sealed class OidcClient : IDisposable
     {
         var address = BaseOf(_provider.Issuer) + DiscoveryPath;
         var found = await Read(address, OpenIdConnectConfiguration.Create);
+        if (found.Issuer?.Contains(AnyTenant, StringComparison.OrdinalIgnoreCase) == true)
+        {
+            throw Failure($"{address} serves every organization, and any of them could claim your groups; give 'mesos sso set --issuer' "
+                + "the issuer of your own tenant, which has its directory ID in place of 'common' or 'organizations'");
+        }
+
         if (BaseOf(found.Issuer ?? "") != BaseOf(_provider.Issuer))
         {
             throw Failure($"{address} names the issuer '{found.Issuer}'; give that one to 'mesos sso set --issuer'");
@@ -104,7 +114,7 @@ internal sealed class OidcClient : IDisposable
 
         try
         {
-            var userInfo = await Read(endpoints.UserInfoEndpoint, ParseClaims, tokens.AccessToken);
+            var userInfo = await ReadUserInfo(endpoints.UserInfoEndpoint, tokens.AccessToken, keys);
             var isSamePerson = new SignOnClaims(userInfo).Subject == claims.Subject;
             return isSamePerson ? new(idToken, userInfo) : throw Failure("its UserInfo endpoint has answered about another subject");
         }
@@ -182,15 +192,29 @@ internal sealed class OidcClient : IDisposable
         return Parse(address, text, json => new OpenIdConnectMessage(json));
     }
 
-    private async Task<T> Read<T>(string address, Func<string, T> parse, string? accessToken = null)
+    /// <summary>The client's registration decides whether the answer is JSON or a signed token.</summary>
+    private async Task<JsonElement> ReadUserInfo(string address, string? accessToken, JsonWebKeySet keys)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, address);
+        request.Headers.Accept.ParseAdd("application/json, application/jwt");
         if (accessToken is not null) request.Headers.Authorization = new("Bearer", accessToken);
 
-        var (status, text) = await Send(request);
-        if (status != HttpStatusCode.OK) throw Failure($"{address} answers with the status {(int)status}");
+        var text = (await ReadText(request)).Trim();
+        var isToken = text.Length > 0 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_');
+        var json = isToken ? (await IdTokens.ValidateUserInfo(text, _provider, keys)).GetRawText() : text;
+        return Parse(address, json, ParseClaims);
+    }
 
-        return Parse(address, text, parse);
+    private async Task<T> Read<T>(string address, Func<string, T> parse)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, address);
+        return Parse(address, await ReadText(request), parse);
+    }
+
+    private async Task<string> ReadText(HttpRequestMessage request)
+    {
+        var (status, text) = await Send(request);
+        return status == HttpStatusCode.OK ? text : throw Failure($"{request.RequestUri} answers with the status {(int)status}");
     }
 
     private async Task<(HttpStatusCode Status, string Text)> Send(HttpRequestMessage request)

@@ -31,6 +31,7 @@ public sealed class IdTokenTests
     [InlineData("""{"aud": ["other", "mesos"], "azp": "other"}""", "another client")]
     [InlineData("""{"nonce": "other"}""", "another login")]
     [InlineData("""{"exp": 1000}""", "check the clocks")]
+    [InlineData("""{"exp": null}""", "no expiry")]
     [InlineData("""{"sub": ""}""", "no subject")]
     public Task A_token_with_a_wrong_claim_is_refused(string change, string cause) => IsRefused(Sign(Payload(change), Key), cause);
 
@@ -49,7 +50,11 @@ public sealed class IdTokenTests
     {
         var expires = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds();
         var payload = new JsonObject { ["iss"] = Provider.Issuer, ["aud"] = "mesos", ["sub"] = "1", ["nonce"] = "n", ["exp"] = expires };
-        foreach (var (name, value) in JsonNode.Parse(change)!.AsObject()) payload[name] = value!.DeepClone();
+        foreach (var (name, value) in JsonNode.Parse(change)!.AsObject())
+        {
+            if (value is null) payload.Remove(name);
+            else payload[name] = value.DeepClone();
+        }
 
         return payload.ToJsonString();
     }

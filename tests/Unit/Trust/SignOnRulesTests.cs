@@ -125,6 +125,10 @@ public sealed class SignOnRulesTests
     [InlineData("https://example.com/groups", """{"https://example.com/groups": ["a"]}""", "a")]
     [InlineData("email", """{"email": "a@b", "email_verified": "true"}""", "a@b")]
     [InlineData("email", """{"email": "a@b"}""", "")]
+    [InlineData("access.m.example.com.roles", """{"access": {"m": {"roles": ["b"]}, "m.example.com": {"roles": ["a"]}}}""", "a")]
+    [InlineData("https://example.com/app.roles", """{"https://example.com/app": {"roles": ["a"]}}""", "a")]
+    [InlineData("urn:zitadel:roles", """{"urn:zitadel:roles": {"a": {"17": "example.com"}, "b": {"17": "example.com"}}}""", "a b")]
+    [InlineData("roles", """{"roles": {"a": true, "b": false, "c": null, "d": {}, "e": "false"}}""", "a")]
     public void Groups_are_read_in_the_forms_that_providers_send(string claim, string json, string expected) =>
         Assert.Equal(expected, string.Join(' ', Claims(json).Identify(Provider with { GroupsClaim = claim }).Groups));
 
