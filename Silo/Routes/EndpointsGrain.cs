@@ -17,7 +17,7 @@ internal sealed partial class EndpointsGrain(
 {
     private const int MaxLogAgents = 100, MaxLogLines = 5000;
 
-    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LogTimeout = TimeSpan.FromSeconds(3), AdviceRetryDelay = TimeSpan.FromHours(1);
 
     /// <summary>Changes that come within this time share an update.</summary>
     private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(50), Pause = TimeSpan.FromSeconds(1);
@@ -60,7 +60,8 @@ internal sealed partial class EndpointsGrain(
     public Task Wake()
     {
         var stop = _stop.Token;
-        _following ??= Task.WhenAll(Repeat(ReadServices, stop), Repeat(ReadNames, stop), Repeat(Renew, stop), Repeat(ReadDrains, stop));
+        _following ??= Task.WhenAll(
+            Repeat(ReadServices, stop), Repeat(ReadNames, stop), Repeat(Renew, stop), Repeat(ReadAdvice, stop), Repeat(ReadDrains, stop));
         return Task.CompletedTask;
     }
 
@@ -140,17 +141,39 @@ internal sealed partial class EndpointsGrain(
             if (due.Find(one => Directory.AnswersChallenges(one.Host)) is not { } ready) return Pause;
 
             order = ready;
-            await Task.Run(() => acme.Order(ready, stop), stop);
+            var replaced = _certificates.Find(ready.Role, AcmeRenewals.SecretOf(ready.Host)).Certificate.Pem;
+            await Task.Run(() => acme.Order(ready, replaced, stop), stop);
             renewals.RecordSuccess(ready, Now);
             LogCertified(log, ready.Host, ready.Role);
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            renewals.RecordFailure(order, e.Message, Now);
+            renewals.RecordFailure(order, e.Message, Now, (e as Acme.AcmeException)?.RetryAfter);
             LogNotCertified(log, order.Host, order.Role, e.Message);
         }
 
         return BatchTime;
+    }
+
+    /// <summary>Asks the authority when it wants one certificate renewed. Without an answer, the renewal keeps its time.</summary>
+    private async Task<TimeSpan> ReadAdvice(CancellationToken stop)
+    {
+        if (Directory.AwaitingAdvice(Now).FirstOrDefault() is not { } certificate) return Pause * 5;
+
+        var acme = ActivatorUtilities.CreateInstance<Acme.AcmeCertificates>(ServiceProvider);
+        RenewalAdvice advice;
+        try
+        {
+            advice = await Task.Run(() => acme.ReadAdvice(certificate.Pem!, stop), stop);
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            advice = new(null, (e as Acme.AcmeException)?.RetryAfter ?? AdviceRetryDelay);
+            LogNoAdvice(log, certificate.Secret, e.Message);
+        }
+
+        Directory.Renewals.Schedule.Record(certificate, advice, Now, Random.Shared.NextDouble());
+        return Pause;
     }
 
     /// <summary>Reading takes at most a fifth of the time, however large the cluster is.</summary>
@@ -175,6 +198,9 @@ internal sealed partial class EndpointsGrain(
 
     [LoggerMessage(7402, LogLevel.Warning, "No certificate for {Host} in role {Role}: {Reason}")]
     private static partial void LogNotCertified(ILogger log, string host, string role, string reason);
+
+    [LoggerMessage(7403, LogLevel.Information, "The authority has not said when to renew {Secret}: {Reason}")]
+    private static partial void LogNoAdvice(ILogger log, string secret, string reason);
 
     [LoggerMessage(7400, LogLevel.Debug, "The route table could not be updated")]
     private static partial void LogNotRead(ILogger log, Exception reason);

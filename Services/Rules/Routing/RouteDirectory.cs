@@ -185,9 +185,18 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         from claim in row.Row.Claims
         where claim.Publication is { UsesAcme: true, TlsSecret: not null }
         let order = new AcmeOrder(claim.Role, claim.Publication.Host)
-        where Renewals.MayTry(order, now) && CertificateOf(claim)!.NeedsRenewal(order.Host, now)
+        where Renewals.MayTry(order, now) && Renewals.Schedule.IsDue(CertificateOf(claim)!, order.Host, now)
         orderby Renewals.LastTurnOf(order.Role), CertificateOf(claim)!.Certificate.Pem is null
         select order;
+
+    /// <summary>The certificates about whose renewal the authority must be asked now. It knows nothing of an expired one.</summary>
+    public IEnumerable<RouteCertificate> AwaitingAdvice(DateTimeOffset now) =>
+        from row in _rows.Values
+        from claim in row.Row.Claims
+        where claim.Publication is { UsesAcme: true, TlsSecret: not null }
+        let lookup = CertificateOf(claim)!
+        where Renewals.Schedule.NeedsAdvice(lookup.Certificate, now) && lookup.Check(claim.Publication.Host, now, TimeSpan.Zero) is null
+        select lookup.Certificate;
 
     /// <summary>The authority may ask any of the host's routers, so each must have the challenge's route, and one must serve it.</summary>
     public bool AnswersChallenges(string host)
@@ -223,7 +232,7 @@ internal sealed class RouteDirectory(Func<string, string, CertificateLookup> cer
         var host = claim.Publication.Host;
         if (CertificateOf(claim) is not { } lookup) return null;
         if (!claim.Publication.UsesAcme) return lookup.Check(host, now);
-        if (!lookup.NeedsRenewal(host, now)) return null;
+        if (!Renewals.Schedule.IsDue(lookup, host, now)) return null;
 
         var isFirst = lookup.Certificate.Pem is null;
         if (Renewals.FailureOf(new(claim.Role, host)) is { } failure)

@@ -5,6 +5,9 @@ using System.Text.Json.Nodes;
 
 namespace MesosOrleans.Silo.Routes.Acme;
 
+/// <summary>The credentials of an account that the operator has at the authority.</summary>
+internal sealed record ExternalAccount(string KeyId, byte[] Key);
+
 /// <summary>The key of an ACME account, which signs requests as JSON Web Signatures (RFC 7515) with ES256.</summary>
 internal sealed class AcmeAccountKey : IDisposable
 {
@@ -31,19 +34,30 @@ internal sealed class AcmeAccountKey : IDisposable
         if (account is null) header["jwk"] = PublicKey();
         else header["kid"] = account.OriginalString;
 
+        return Envelope(header, payload, data => _key.SignData(data, HashAlgorithmName.SHA256)).ToJsonString();
+    }
+
+    /// <summary>Proves that the owner of the external account vouches for this key (RFC 8555, section 7.3.4).</summary>
+    public JsonObject Bind(ExternalAccount external, Uri newAccountUrl)
+    {
+        var header = new JsonObject { ["alg"] = "HS256", ["kid"] = external.KeyId, ["url"] = newAccountUrl.OriginalString };
+        return Envelope(header, PublicKey(), data => HMACSHA256.HashData(external.Key, data));
+    }
+
+    public void Dispose() => _key.Dispose();
+
+    private static JsonObject Envelope(JsonObject header, JsonObject? payload, Func<byte[], byte[]> sign)
+    {
         var encodedHeader = Encode(header);
         var encodedPayload = payload is null ? "" : Encode(payload);
-        var signature = _key.SignData(Encoding.ASCII.GetBytes($"{encodedHeader}.{encodedPayload}"), HashAlgorithmName.SHA256);
-        var message = new JsonObject
+        var signature = sign(Encoding.ASCII.GetBytes($"{encodedHeader}.{encodedPayload}"));
+        return new()
         {
             ["protected"] = encodedHeader,
             ["payload"] = encodedPayload,
             ["signature"] = Base64Url.EncodeToString(signature),
         };
-        return message.ToJsonString();
     }
-
-    public void Dispose() => _key.Dispose();
 
     private static string Encode(JsonObject value) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(value.ToJsonString()));
 

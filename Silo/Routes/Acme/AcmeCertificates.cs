@@ -28,24 +28,36 @@ internal sealed class AcmeCertificates(FlagValues flags, SecretStore store, Secr
         return key.Thumbprint;
     }
 
-    public async Task Order(AcmeOrder order, CancellationToken stop)
+    public async Task Order(AcmeOrder order, string? replacedPem, CancellationToken stop)
     {
-        var directory = flags.Get(AcmeFlags.Directory) ?? throw new AcmeException(NoDirectory);
         var secret = new StoredSecret(order.Role, AcmeRenewals.SecretOf(order.Host), 0, "", []);
 
         // An authority issues only a few certificates a week for one host, so none may be ordered in vain.
         if (store.Catalog.ValidateRoom(secret with { Sealed = new byte[8 << 10] }) is { } full) throw new AcmeException(full);
 
-        var pem = Encoding.UTF8.GetBytes(await Fetch(directory, order.Host, stop));
+        var replacedId = replacedPem is null ? null : RenewalInfo.IdOf(replacedPem);
+        var pem = Encoding.UTF8.GetBytes(await Call((session, cancel) => Fetch(session, order.Host, replacedId, cancel), stop));
         if (pem.Length > SecretCatalog.MaxValueBytes || RouteCertificates.Validate(pem) is not null)
             throw new AcmeException("the authority has sent no usable certificate");
 
         await writer.Put(secret, pem);
     }
 
-    private async Task<string> Fetch(Uri directory, string host, CancellationToken stop)
+    public Task<RenewalAdvice> ReadAdvice(string pem, CancellationToken stop) =>
+        Call((session, cancel) => RenewalInfo.Read(session, pem, cancel), stop);
+
+    private async Task<string> Fetch(AcmeSession session, string host, string? replacedId, CancellationToken cancel)
     {
         using var key = await AccountKey();
+        var external = flags.Get(AcmeFlags.BindingId) is { } id ? new ExternalAccount(id, flags.Get(AcmeFlags.BindingKey)!) : null;
+        var client = new AcmeClient(session, key, time);
+        await client.LogIn(flags.Get(AcmeFlags.Email), external, cancel);
+        return await client.Order(host, replacedId, cancel);
+    }
+
+    private async Task<T> Call<T>(Func<AcmeSession, CancellationToken, Task<T>> work, CancellationToken stop)
+    {
+        var directory = flags.Get(AcmeFlags.Directory) ?? throw new AcmeException(NoDirectory);
         using var http = HttpClients.Create(HttpClients.ForOutsideServers(Tls()), CallTimeout);
         http.MaxResponseContentBufferSize = MaxAnswerBytes;
         http.DefaultRequestHeaders.UserAgent.ParseAdd("MesosOrleans");
@@ -53,7 +65,9 @@ internal sealed class AcmeCertificates(FlagValues flags, SecretStore store, Secr
         using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            return await new AcmeClient(http, directory, key, time).Order(host, flags.Get(AcmeFlags.Email), either.Token);
+            var session = new AcmeSession(http, time);
+            await session.ReadDirectory(directory, either.Token);
+            return await work(session, either.Token);
         }
         catch (Exception e) when (e is HttpRequestException or System.Text.Json.JsonException)
         {
@@ -61,7 +75,7 @@ internal sealed class AcmeCertificates(FlagValues flags, SecretStore store, Secr
         }
         catch (OperationCanceledException e) when (!stop.IsCancellationRequested)
         {
-            throw new AcmeException($"{directory} has not completed the order in time", e);
+            throw new AcmeException($"{directory} has not completed the request in time", e);
         }
     }
 

@@ -19,6 +19,49 @@ public sealed class EdgeClusterTests
           - {host: unproven.shop.test, acme: true, redirectPort: 8080}
         """;
 
+    private const string BindingKey = "c2VjcmV0LWtleS1vZi10aGUtZXh0ZXJuYWwtYWNjb3VudA";
+
+    /// <summary>Pebble's directory, with the renewal information that Debian's Pebble lacks. The first certificate is overdue.</summary>
+    private const string RenewalInfo = """
+        const [cert, key] = ['crt', 'key'].map(kind => require('fs').readFileSync(`${process.argv[1]}/pebble.${kind}`));
+        const pebble = 'https://127.0.0.1:14000', renewalInfo = 'https://127.0.0.1:14001/ari';
+        const directory = { newNonce: `${pebble}/nonce-plz`, newAccount: `${pebble}/sign-me-up`, newOrder: `${pebble}/order-plz` };
+        let first;
+        require('https').createServer({ cert, key }, (request, response) => {
+          if (request.url === '/dir') return response.end(JSON.stringify({ ...directory, renewalInfo }));
+          const year = request.url === (first ??= request.url) ? 2000 : 2200;
+          response.end(JSON.stringify({ suggestedWindow: { start: `${year}-01-01T00:00:00Z`, end: `${year}-01-02T00:00:00Z` } }));
+          console.log(`asked about a certificate that is due in ${year}`);
+        }).listen(14001, '127.0.0.1', () => console.log('listens'));
+        """;
+
+    [Fact]
+    public async Task A_bound_account_gets_a_certificate_and_renews_it_when_the_authority_asks()
+    {
+        Assert.SkipUnless(TestNetwork.IsPossible, "network namespaces need root");
+        await using var network = await TestNetwork.Start(1);
+        var machine = network.Machines[0];
+        await using var mesos = new Operator();
+        await using var resolver = await StartResolver(machine);
+        await using var pebble = await StartPebble(machine, mesos, needsBinding: true);
+        await using var directory = TestProgram.StartCommand([.. machine.Enter, "node", "-e", RenewalInfo, mesos.Folder]);
+        await directory.Says("listens");
+        var token = (await mesos.Run($"init --ip={machine.Address} --work_dir=silo")).Split('=')[^1];
+        var start = "silo --work_dir=silo --acme_directory=https://127.0.0.1:14001/dir --acme_ca=pebble.crt --acme_eab_kid=shop "
+            + $"--acme_eab_key=file://{mesos.Write("eab.key", BindingKey + "\n")}";
+        var silo = await mesos.Start(start, machine);
+        await mesos.Start($"agent --join={token} --work_dir=edge", machine);
+
+        await mesos.Try("service run -", input: string.Join('\n', Web.Split('\n')[..^1]));
+        await directory.Says("due in 2000");
+
+        // A restart spares the two minutes that lie between two orders.
+        await Operator.Stop(silo);
+        await mesos.Start(start, machine);
+        await directory.Says("due in 2200");
+        Assert.DoesNotContain(BindingKey, mesos.Transcript, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_team_gets_a_certificate_by_ACME_and_reads_its_access_log_and_a_drain_reaches_the_balancer()
     {
@@ -80,7 +123,7 @@ public sealed class EdgeClusterTests
         return resolver;
     }
 
-    private static async Task<TestProgram> StartPebble(TestMachine machine, Operator mesos)
+    private static async Task<TestProgram> StartPebble(TestMachine machine, Operator mesos, bool needsBinding = false)
     {
         var folder = mesos.Folder;
         await using var openssl = TestProgram.StartCommand(
@@ -91,6 +134,8 @@ public sealed class EdgeClusterTests
         Assert.Equal(0, await openssl.Exit());
         var settings = mesos.Write("pebble.json", $$"""
             { "pebble": { "listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000", "httpPort": 80, "tlsPort": 443,
+                "externalAccountBindingRequired": {{(needsBinding ? "true" : "false")}},
+                "externalAccountMACKeys": { "shop": "{{BindingKey}}" },
                 "certificate": "{{folder}}/pebble.crt", "privateKey": "{{folder}}/pebble.key" } }
             """);
         var pebble = TestProgram.StartCommand(

@@ -165,7 +165,7 @@ public static class SiloFlags
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)
         .WithRule(MachineFlags.DestructiveActionsAreUsed).WithRule(DomainFlags.Validate)
-        .WithRule(LibprocessFlags.Validate).WithRule(JoinFlags.Validate)
+        .WithRule(LibprocessFlags.Validate).WithRule(JoinFlags.Validate).WithRule(AcmeFlags.Validate)
         .WithRule(SecurityFlags.SiloKnowsStrangers).WithRule(TlsFlags.AllOrNone).Replacing(MesosPrograms.Master);
 
     private static string? WeightsHaveRoles(FlagValues values) => WeightsText.UnknownRole(values.Get(Weights), values.Get(Roles));
