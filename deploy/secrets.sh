@@ -17,5 +17,5 @@ draw() { od -An -N24 -tx1 /dev/urandom | tr -d ' \n'; }
 keep database_password "$(draw)"
 keep grafana_password "$(draw)"
 password="$(cat "$secrets/database_password")"
-keep cluster_database "Host=cluster-db;Database=mesos;Username=mesos;Password=$password"
-keep log_replicas "$(printf 'postgresql://mesos:%s@%s:5432/mesos\n' "$password" log1 "$password" log2 "$password" log3)"
+keep cluster_database "Host=cluster-db;Database=mesos;Username=mesos;Password=$password;SSL Mode=Disable"
+keep log_replicas "$(printf 'postgresql://mesos:%s@%s:5432/mesos?sslmode=disable\n' "$password" log1 "$password" log2 "$password" log3)"

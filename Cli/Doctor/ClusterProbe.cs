@@ -87,12 +87,18 @@ internal static class ClusterProbe
         limit.CancelAfter(Patience);
         try
         {
-            var words = new NpgsqlConnectionStringBuilder(connection) { Host = host, Port = port, Pooling = false };
+            var secured = PostgresTls.WithDefaultMode(connection, host);
+            var words = new NpgsqlConnectionStringBuilder(secured) { Host = host, Port = port, Pooling = false };
             words.Remove("Target Session Attributes");
             await using var login = new NpgsqlConnection(words.ConnectionString);
             login.SslClientAuthenticationOptionsCallback = TlsSettings.DisableDownloads;
             await login.OpenAsync(limit.Token);
-            return DoctorRules.Database($"{address}/{login.Database}", null);
+            return DatabaseTlsChecks.FindUnverified(host, address, words.SslMode)
+                ?? DoctorRules.Database($"{address}/{login.Database}", null);
+        }
+        catch (NpgsqlException problem) when (PostgresTls.Explain(problem) is { } advice)
+        {
+            return DatabaseTlsChecks.Refused(address, advice);
         }
         catch (PostgresException answer)
         {

@@ -24,7 +24,7 @@ internal static class DoctorCommand
         "Checks that this machine can run a silo and an agent, and suggests fixes. Changes nothing. Exits with 1 if a check fails.",
         [
             ProcessFlags.Ip, SiloFlags.Port, AgentPort, ProcessFlags.Hostname, WorkDir, Master, SiloFlags.ClusterDatabase,
-            SiloFlags.LogReplicas, .. ClusterFlags.Access, ClusterFlags.Json,
+            SiloFlags.LogReplicas, RouterFlags.Forwarders, .. ClusterFlags.Access, ClusterFlags.Json,
         ]);
 
     public static async Task<int> Run(string[] args)
@@ -92,6 +92,8 @@ internal static class DoctorCommand
             findings.Add(new("secrets", Verdict.Warning, $"{folder.SecretsKey} is missing", "put back your copy of that file"));
 
         if (values.Folder is { } node && File.Exists(node.Certificate) && LimitChecks.OfFolder(node) is { } limits) findings.Add(limits);
+
+        findings.AddRange(await ForwarderChecks.Run(values.Get(RouterFlags.Forwarders), cancel));
 
         string?[] databases = [values.Get(SiloFlags.ClusterDatabase), .. values.Get(SiloFlags.LogReplicas) ?? []];
         foreach (var database in databases.OfType<string>())

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using MesosOrleans.Connection;
 using Npgsql;
 
 namespace MesosOrleans.Storage;
@@ -33,6 +34,7 @@ public static class PostgresErrors
     public static string Describe(Exception failure) => failure switch
     {
         PostgresException answer => answer.MessageText,
+        NpgsqlException when PostgresTls.Explain(failure) is { } advice => advice,
         NpgsqlException { InnerException: { } inner } => inner.Message,
         _ => failure.Message,
     };

@@ -113,7 +113,7 @@ internal sealed class PostgresHost : IAsyncDisposable
 
     private static NpgsqlDataSource CreateSource(PostgresAddress address, string connection, int preparedStatements)
     {
-        var builder = new NpgsqlDataSourceBuilder(connection);
+        var builder = new NpgsqlDataSourceBuilder(PostgresTls.WithDefaultMode(connection, address.Host));
         var settings = builder.ConnectionStringBuilder;
         (settings.Host, settings.Port) = address;
         settings.MaxAutoPrepare = preparedStatements;

@@ -111,9 +111,11 @@ public sealed partial class DocsTests
         var databases = await Task.WhenAll(Database().Matches(commands).Select(match => match.Groups[1].Value).Distinct().Select(address => StartDatabase(machine, address)));
         try
         {
+            var authorities = folder.File("databases.crt", string.Concat(await Task.WhenAll(databases.Select(one => one.EnableTls()))));
             await using var shell = TestProgram.StartCommand(
             [
-                .. machine.Enter, "env", $"PGPASSWORD={Password}", .. isInstalled ? Booted : Apart, folder.Path,
+                .. machine.Enter, "env", $"PGPASSWORD={Password}", $"PGSSLROOTCERT={authorities}",
+                .. isInstalled ? Booted : Apart, folder.Path,
                 folder.File("commands", Background().Replace(commands.Replace("\\\n", "", StringComparison.Ordinal), "begin $1")),
             ]);
 

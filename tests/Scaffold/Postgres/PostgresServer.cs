@@ -1,4 +1,7 @@
 using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Npgsql;
 
 namespace MesosOrleans.Tests.Support.Postgres;
@@ -130,7 +133,28 @@ public sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>For Npgsql, with user and password. The database must exist; <c>postgres</c> always does.</summary>
     public string ConnectionString(string database = "postgres") =>
-        $"Host={_address};Port={Port};Username=postgres;Password={PostgresTemplate.Password};Database={database}";
+        $"Host={_address};Port={Port};Username=postgres;Password={PostgresTemplate.Password};Database={database}"
+        + (_address == PostgresPlace.Loopback.Address ? "" : ";SSL Mode=Disable");
+
+    /// <summary>Restarts the server with a self-signed certificate for its address, or for another, and returns that certificate.</summary>
+    public async Task<string> EnableTls(string? address = null)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN=database {_address}", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(IPAddress.Parse(address ?? _address));
+        request.CertificateExtensions.Add(names.Build());
+        var now = TimeProvider.System.GetUtcNow();
+        using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(1));
+        var pem = certificate.ExportCertificatePem() + "\n";
+
+        // The server reads only a key that its own user has written.
+        await Execute($"COPY (SELECT unnest(string_to_array('{pem}{key.ExportPkcs8PrivateKeyPem()}', E'\\n'))) TO PROGRAM 'cat > tls.pem'");
+        foreach (var setting in new[] { "ssl_cert_file = 'tls.pem'", "ssl_key_file = 'tls.pem'", "ssl = on" })
+            await Execute($"ALTER SYSTEM SET {setting}");
+        await Restart();
+        return pem;
+    }
 
     /// <summary>Makes an empty database and answers its connection string.</summary>
     public async Task<string> CreateDatabase(string name)
