@@ -9,7 +9,7 @@ namespace MesosOrleans.Connection;
 
 internal sealed record TlsMaterial(X509Certificate2? Own, X509Certificate2Collection Authorities)
 {
-    /// <summary>The certificates that follow <see cref="Own"/> in its file. Without any, its issuers are taken from the CA's file.</summary>
+    /// <summary>The certificates that follow <see cref="Own"/> in its file. Without any, its issuers come from the CA's file.</summary>
     public X509Certificate2[] Chain { get; init; } = [];
 
     public SslStreamCertificateContext Context =>
