@@ -186,8 +186,6 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
     /// <summary>An overlay lets all list its top, and keeps the rights that it has first seen, also those of a new volume.</summary>
     private void CheckRootFilesystem(PathHandle sandbox, PathHandle folder)
     {
-        user.Run(() => DirectoryHandle.Open(folder.ProcPath)).Dispose();
-
         using var work = PathHandle.OpenDirectory(settings.WorkDirectory);
         var path = folder.RealPath;
         var disks = new DiskRootsFile(work.RealPath).Read();
@@ -196,6 +194,8 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
             || ofOthers.Any(other => path == other || MountPaths.IsBelow(other, path) || MountPaths.IsBelow(path, other));
         if (overlaps && !MountPaths.IsBelow(path, sandbox.RealPath))
             throw new IOException("it overlaps the agent's sandboxes or volumes: put the image into the sandbox or a directory of its own");
+
+        user.Run(() => DirectoryHandle.Open(folder.ProcPath)).Dispose();
     }
 
     private sealed record Opened(VolumeMount Volume, PathHandle? Source)

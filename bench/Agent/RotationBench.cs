@@ -20,7 +20,7 @@ internal static class RotationBench
     {
         var (name, count) = (flags.Get(Backend), flags.Get(Count));
         await using var backend = name == "plain" ? null : await ContainerBackend.Start(name, cancel);
-        var (without, with) = (await Measure(), await Measure("--container_log_size=256KB"));
+        var (without, with) = (await Measure("--no-container_log_rotation"), await Measure("--container_log_size=256KB"));
         return new JsonObject
         {
             ["bench"] = "rotation",

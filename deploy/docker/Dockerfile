@@ -17,14 +17,15 @@ RUN MESOS_COMMIT="$MESOS_COMMIT" MESOS_BRANCH="$MESOS_BRANCH" MESOS_TAG="$MESOS_
 
 FROM ${RUNTIME_IMAGE} AS runtime
 COPY --from=build /opt/mesos-orleans /opt/mesos-orleans
-# A volume that is made from a folder of the image has its owner.
-RUN ln -s /opt/mesos-orleans/bin/mesos /usr/local/bin/mesos && mkdir -p /var/lib/mesos && chown 1654:1654 /var/lib/mesos
-VOLUME /var/lib/mesos
+RUN ln -s /opt/mesos-orleans/bin/mesos /usr/local/bin/mesos && mkdir -p /var/lib/mesos
 ENTRYPOINT ["mesos"]
 
 # Both need authentication beyond loopback: give the flags of docs/operating/security.md, or --insecure.
 # 1654 is "app" in the images of .NET. A silo needs no more.
 FROM runtime AS silo
+# A volume that is made from a folder of the image has its owner.
+RUN chown 1654:1654 /var/lib/mesos
+VOLUME /var/lib/mesos
 USER 1654:1654
 EXPOSE 5050 5052 5053
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s CMD ["/opt/mesos-orleans/bin/healthy", "5050", "/master/ready"]
@@ -32,6 +33,7 @@ CMD ["silo", "--ip=0.0.0.0", "--work_dir=/var/lib/mesos"]
 
 # Root, since tasks run as the users that their frameworks name.
 FROM runtime AS agent
+VOLUME /var/lib/mesos
 EXPOSE 5051
 HEALTHCHECK --interval=5s --timeout=5s --start-period=60s CMD ["/opt/mesos-orleans/bin/healthy", "5051", "/slave(1)/health"]
 CMD ["agent", "--ip=0.0.0.0", "--work_dir=/var/lib/mesos"]

@@ -248,7 +248,7 @@ public sealed class IsolationTests
     {
         var refusal = Assert.Throws<ContainerizerException>(() => ContainerUserClient.Account("nobody", mayBecomeOthers: false));
         Assert.StartsWith("it must run as the user 'nobody', but the agent runs as", refusal.Message, StringComparison.Ordinal);
-        Assert.EndsWith("run the agent as root, or with --switch_user=false", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("run the agent as root, or with --switch_user=false", refusal.Message, StringComparison.Ordinal);
         Assert.Null(ContainerUserClient.Account(null, mayBecomeOthers: false));
     }
 

@@ -13,7 +13,9 @@ public sealed class NeighbourTests(GuardedCluster guarded)
 {
     // Tries what a thief would; what succeeds is printed. What it is allowed to do comes first, so that nothing is refused for another reason.
     private const string Thief = """
-        cd "$MESOS_SANDBOX" && cat stdout > /dev/null && ls "$AGENT" > /dev/null || exit 1
+        cd "$MESOS_SANDBOX" && cat stdout > /dev/null && ls -d "$VICTIM" > /dev/null || exit 1
+        ls "$AGENT" && echo work directory
+        ls "$VICTIM/.." && echo runs
         ls "$VICTIM" && echo listed
         cat "$VICTIM/stdout" && echo read
         ls "$AGENT/meta" && echo checkpoints
