@@ -64,6 +64,7 @@ internal static class AgentHosting
                 return 0;
             }
 
+            var guard = OwnerGuard.OfAgent(flags);
             // The port first: a refusal leaves no directory behind.
             using var reserved = new PortReservation(flags.Get(AgentFlags.Ip), (AgentFlags.Port.Name, flags.Get(AgentFlags.Port)));
             using var work = AgentDirectories.Take(flags);
@@ -77,7 +78,8 @@ internal static class AgentHosting
             flags = limits.Flags;
             foreach (var warning in limits.Warnings) await Console.Error.WriteLineAsync($"{flags.Set.Name}: {warning}");
             using var log = new EarlyLog();
-            await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, AgentMaster.Seek(flags, tls, log), end, gpus);
+            var master = AgentMaster.Seek(flags, tls, guard, log);
+            await using var app = Build(flags, work.Path, reserved.Ports[0], startedAt, master, end, gpus);
             UmaskRepair.Run(work.Path, app.Logger);
             using var hangUp = end.StopOnHangUp(app.Lifetime.StopApplication);
             var isShortLived = ParentWatch.Start(app.Lifetime.StopApplication);
@@ -109,6 +111,7 @@ internal static class AgentHosting
         {
             kestrel.Listen(flags.Get(AgentFlags.Ip), port, listen =>
             {
+                master.Guard.NoteClients(listen);
                 listen.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: master.Tls is null);
                 PortSharing.Use(listen);
             });
@@ -141,7 +144,7 @@ internal static class AgentHosting
             .AddNestedContainers()
             .AddVolumeHelpers()
             .AddAgentCore(flags, workDirectory, identity)
-            .AddSingleton(master)
+            .AddSingleton(master).AddSingleton(master.Guard)
             .AddRouter(flags, workDirectory)
             .AddSingleton<AgentService>()
             .AddSingleton<SiloClock>()
@@ -168,7 +171,7 @@ internal static class AgentHosting
         app.MapLibprocess();
         app.UseMesosPipeline(MesosPath.Slave);
         app.UseRouting();
-        app.UseHttpDoor();
+        app.UseHttpDoor(flags);
         app.UseRequestsPerPrincipal(flags.Get(ProcessFlags.MaxOpenPerClient));
         app.MapHealth();
         var (agent, executors) = (app.Services.GetRequiredService<AgentService>(), app.Services.GetRequiredService<ExecutorService>());

@@ -4,6 +4,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Links;
+using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost;
 
@@ -12,25 +13,27 @@ namespace MesosOrleans.AgentHost;
 /// <param name="Backoff">The agent registers a random part of this after it has found the masters.</param>
 /// <param name="Credential">As whom it comes; null: as nobody.</param>
 /// <param name="Tls">Null: in the clear.</param>
-internal sealed record AgentMaster(Lazy<Task<AgentLink>> Connection, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls)
+/// <param name="Guard">Whom the agent trusts without a login, as a client or as its silo.</param>
+internal sealed record AgentMaster(
+    Lazy<Task<AgentLink>> Connection, TimeSpan Backoff, Func<Credential>? Credential, TlsIdentity? Tls, OwnerGuard Guard)
 {
     /// <summary>Begins to connect, beside the rest of the agent's start, so that the random wait runs meanwhile. A connection alone tells the masters nothing of the slave.</summary>
     /// <exception cref="CredentialsException">The file of <c>--credential</c> cannot be read.</exception>
-    public static AgentMaster Seek(FlagValues flags, TlsIdentity? tls, ILoggerFactory logging)
+    public static AgentMaster Seek(FlagValues flags, TlsIdentity? tls, OwnerGuard guard, ILoggerFactory logging)
     {
         var credential = flags.Get(SecurityFlags.Credential) is { } path
             ? CredentialsStore.WatchOne(path, TimeProvider.System, logging.CreateLogger<CredentialsStore>())
             : null;
         var address = AgentMasterKind.TextOf(flags.Get(AgentFlags.Master));
         var options = new MasterConnectionOptions { Logging = logging, CurrentCredential = credential, Tls = tls };
-        var connection = new Lazy<Task<AgentLink>>(() => Task.Run(() => Connect(address, options, GatewaysOf(flags, options))));
+        var connection = new Lazy<Task<AgentLink>>(() => Task.Run(() => Connect(address, options, guard, GatewaysOf(flags, options))));
         // A clean-up needs no master, and should not say that it waits for one.
         if (flags.Get(AgentFlags.Recover) != "cleanup")
         {
             _ = connection.Value;
         }
 
-        return new AgentMaster(connection, flags.Get(AgentFlags.RegistrationBackoffFactor), credential, tls);
+        return new AgentMaster(connection, flags.Get(AgentFlags.RegistrationBackoffFactor), credential, tls, guard);
     }
 
     private static GatewayConnector GatewaysOf(FlagValues flags, MasterConnectionOptions options)
@@ -51,9 +54,10 @@ internal sealed record AgentMaster(Lazy<Task<AgentLink>> Connection, TimeSpan Ba
         }
     }
 
-    private static async Task<AgentLink> Connect(string address, MasterConnectionOptions options, GatewayConnector gateways)
+    private static async Task<AgentLink> Connect(
+        string address, MasterConnectionOptions options, OwnerGuard guard, GatewayConnector gateways)
     {
-        var link = new AgentLink(address, options, TimeProvider.System, AgentCodecs.Serializer, gateways);
+        var link = new AgentLink(address, options, TimeProvider.System, AgentCodecs.Serializer, gateways, guard.ValidateSilo);
         await link.Start(CancellationToken.None);
         return link;
     }

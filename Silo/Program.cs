@@ -65,6 +65,7 @@ try
     }
 
     var started = TimeProvider.System.GetUtcNow();
+    var guard = OwnerGuard.OfSilo(flags);
     // The ports first: a refusal leaves no directory behind.
     using var ports = SiloAddresses.Reserve(flags);
     var addresses = SiloAddresses.Of(flags, ports);
@@ -90,12 +91,14 @@ try
     {
         kestrel.Listen(addresses.Listen, addresses.Http, listen =>
         {
+            guard.NoteClients(listen);
             listen.UseConnectionLimit(flags.Get(ProcessFlags.MaxOpenPerClient), isPlainHttp: tls is null);
             if (tls is not null) ConnectionAdmission.Use(listen, keepsSilent: true);
             PortSharing.Use(listen);
         });
         kestrel.Limits.MaxRequestBodySize = flags.Get(SiloFlags.MaxRequestBody);
     });
+    builder.Services.AddSingleton(guard);
     builder.Services.AddGrainsOfMesos(flags, addresses, work, database, started);
     builder.Services.AddTrust(flags, identity, tls);
     builder.Services.AddAudit(flags);
@@ -107,6 +110,8 @@ try
     builder.Services.AddLibprocess(flags, tls);
     builder.Services.AddMesosTelemetry();
     builder.AddMesosExport("mesos-silo", $"{addresses.Advertised}:{addresses.AdvertisedHttp}");
+    // Before Orleans, so that this is the first step of each of its connections.
+    if (tls is null) builder.Services.GuardOrleansPorts(guard);
     builder.AddOrleansOfMesos(flags, addresses, cluster, work, database, tls);
     builder.AddWebUi(new WebOptions(flags.Get(SiloFlags.OrleansDashboard), !flags.Get(SecurityFlags.Authenticate)));
     // The last hosted service starts after Orleans and just before Kestrel.

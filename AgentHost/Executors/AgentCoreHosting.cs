@@ -19,9 +19,15 @@ internal static class AgentCoreHosting
     public static IServiceCollection AddAgentCore(this IServiceCollection services, FlagValues flags, string workDirectory, AgentIdentity identity)
     {
         var bootId = MachineFactsService.BootId();
-        if (!flags.IsGiven(SecurityFlags.AuthenticateHttpExecutors))
+        if (!flags.Get(SecurityFlags.AuthenticateHttpExecutors))
         {
-            services.AddSingleton<ExecutorPeerCheck>();
+            var trustsOwner = flags.IsGiven(SecurityFlags.AuthenticateHttpExecutors);
+            services.AddSingleton(given => new ExecutorPeerCheck(
+                given.GetRequiredService<ExecutorService>(), given.GetRequiredService<ExecutorSecrets>(),
+                given.GetRequiredService<ContainerSettings>())
+            {
+                Waiver = trustsOwner ? given.GetRequiredService<Web.OwnerGuard>() : null,
+            });
         }
 
         var logs = LogPolicy.Of(flags);

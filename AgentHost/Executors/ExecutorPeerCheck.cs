@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Tasks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Web;
 using Microsoft.AspNetCore.Connections.Features;
 
 namespace MesosOrleans.AgentHost.Executors;
@@ -15,11 +16,15 @@ internal sealed class ExecutorPeerCheck(ExecutorService executors, ExecutorSecre
     private readonly ConditionalWeakTable<Socket, AgentExecutor> _admitted = [];
     private readonly ConditionalWeakTable<AgentExecutor, StrongBox<int>> _lastPeers = [];
 
+    /// <summary>With <c>--authenticate_http_executors=false</c>, whoever this guard admits may speak for any executor.</summary>
+    public OwnerGuard? Waiver { get; init; }
+
     public Task<bool> Admits(HttpContext context, FrameworkId framework, ExecutorId id) =>
         Admits(context.Features.Get<IConnectionSocketFeature>()?.Socket, framework, id, context.RequestAborted);
 
     public async Task<bool> Admits(Socket? socket, FrameworkId framework, ExecutorId id, CancellationToken cancel)
     {
+        if (Waiver is not null && Waiver.ValidateClient(socket) is null) return true;
         if (socket is null
             || executors.Read(machine => machine.Table.Find(framework, id)) is not { State: not ExecutorState.Terminated } executor)
         {

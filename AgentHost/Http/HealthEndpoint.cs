@@ -1,4 +1,3 @@
-using MesosOrleans.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.AgentHost.Http;
@@ -8,5 +7,6 @@ internal static class HealthEndpoint
 {
     public static void MapHealth(this IEndpointRouteBuilder app) =>
         app.Map("/slave(1)/health", () => TypedResults.Ok())
-            .WithAccess(HttpAccess.Open).WithHelp("/slave(1)/health", "Answers 200 on any running agent, even before it has registered.");
+            .WithAccess(RouteAccess.Public)
+            .WithHelp("/slave(1)/health", "Answers 200 on any running agent, even before it has registered.");
 }

@@ -18,6 +18,13 @@ internal sealed class ExecutorDriverEndpoint(
 {
     public const string Actor = "slave(1)";
 
+    /// <summary>The messages of <see cref="Map"/>. An executor may run as any user.</summary>
+    public static readonly IReadOnlyList<string> Messages =
+    [
+        ExecutorMessages.RegisterExecutor.Name, ExecutorMessages.ReregisterExecutor.Name, TaskMessages.StatusUpdate.Name,
+        TaskMessages.ExecutorToFramework.Name,
+    ];
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The last update of an executor that exits may arrive after the end of its link.</summary>

@@ -19,7 +19,7 @@ internal static class LibprocessHosting
 
         // Executors run on this machine and get no certificate, so they may use plain text.
         return services
-            .AddSingleton(new LibprocessOptions(isEnabled, tls) { Downgrades = true })
+            .AddSingleton(new LibprocessOptions(isEnabled, tls) { Downgrades = true, PublicMessages = ExecutorDriverEndpoint.Messages })
             .AddSingleton<LibprocessTransport>()
             .AddSingleton<ExecutorPidStore>()
             .AddSingleton<SchedulerDriverEndpoint>()

@@ -286,7 +286,15 @@ public sealed class GatewayDirectory : IGatewayListProvider, IDisposable
         var question = hold > TimeSpan.Zero
             ? string.Create(CultureInfo.InvariantCulture, $"master/gateways?known={_version}&wait={hold.TotalMilliseconds:0}ms")
             : "master/gateways";
-        var answer = await _http.GetFromJsonAsync(new Uri(master, question), GatewayJson.Default.GatewayDocument, _end.Token);
+        using var response = await _http.GetAsync(new Uri(master, question), _end.Token);
+        if (response is { StatusCode: HttpStatusCode.Forbidden, Content.Headers.ContentType.MediaType: "text/plain" })
+        {
+            // A silo that serves only its owner says so.
+            var reason = await response.Content.ReadAsStringAsync(_end.Token);
+            throw new HttpRequestException(Terminal.TerminalText.Escape(reason.Trim()), inner: null, response.StatusCode);
+        }
+
+        var answer = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync(GatewayJson.Default.GatewayDocument, _end.Token);
         return answer is { Gateways.Count: > 0 } ? (master, answer) : throw new InvalidOperationException("it has no gateways yet");
     }
 

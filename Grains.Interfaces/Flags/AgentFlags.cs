@@ -115,7 +115,7 @@ public static class AgentFlags
         ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials,
-        SecurityFlags.MetricsCredentials, SecurityFlags.Insecure, JoinFlags.Join, SecretsDir,
+        SecurityFlags.MetricsCredentials, SecurityFlags.Insecure, OwnerFlags.LocalUsers, JoinFlags.Join, SecretsDir,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All, LibprocessFlags.Enabled,
         ProcessFlags.MaxOpenPerClient, ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(SecurityFlags.ReadersAreKnown).WithRule(SecurityFlags.AgentKnowsStrangers).WithRule(TlsFlags.AllOrNone)

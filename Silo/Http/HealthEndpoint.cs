@@ -1,4 +1,3 @@
-using MesosOrleans.Http;
 using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Http;
@@ -14,6 +13,6 @@ internal static class HealthEndpoint
             await leadership.Refresh(Patience);
             return Results.Text(leadership.Trouble is { } trouble ? $"{trouble}\n" : "");
         })
-        .WithAccess(HttpAccess.Open)
+        .WithAccess(RouteAccess.Public)
         .WithHelp("/master/health", "Answers 200 on any running silo. If agents cannot be admitted now, the body says why.");
 }

@@ -63,7 +63,7 @@ internal static class MesosEndpoints
         app.UsePagesOnDemand();
         app.UseRouting();
         app.UseAudit();
-        app.UseHttpDoor();
+        app.UseHttpDoor(app.Services.GetRequiredService<FlagValues>());
         app.UseActionAuthorization();
         app.UseRequestsPerPrincipal(openMax);
 

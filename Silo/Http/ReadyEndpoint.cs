@@ -15,7 +15,7 @@ internal static class ReadyEndpoint
     {
         var probes = Probes(app.Services).ToList();
         app.Map(Path, async (HttpContext http, IHostApplicationLifetime lifetime) => await Answer(http, await Problems(lifetime, probes)))
-            .WithAccess(HttpAccess.Open)
+            .WithAccess(RouteAccess.Public)
             .WithHelp(Path, "200 while this silo can serve, whether it leads or not; otherwise 503 with one reason on each line.");
     }
 

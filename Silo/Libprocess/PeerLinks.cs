@@ -6,14 +6,16 @@ using MesosOrleans.Http;
 using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 using MesosOrleans.Protocol.Libprocess;
+using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Libprocess;
 
 internal sealed class PeerLinks(
     LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo, FlagValues flags,
-    IClusterMembershipService membership) : IPeerLinks
+    IClusterMembershipService membership, OwnerGuard guard) : IPeerLinks
 {
-    private readonly DriverEvents _events = new(silo.Scheme, sendsToAgents:
+    // A driver closes its connection to an agent at once, so an agent on loopback could not tell its user.
+    private readonly DriverEvents _events = new(silo.Scheme, sendsToAgents: !guard.IsOn &&
         flags.Get(ZooKeeperFlags.Url) is not null && flags.Get(LibprocessFlags.Address) is null && transport.Options.Networks.Count == 0);
 
     public long MembershipVersion => membership.CurrentSnapshot.Version.Value;

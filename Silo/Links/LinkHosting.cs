@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using MesosOrleans.Authentication;
 using MesosOrleans.Connection;
 using MesosOrleans.Http;
 using MesosOrleans.Links;
@@ -30,7 +31,12 @@ internal static class LinkHosting
         var pipeline = ((IEndpointRouteBuilder)app).CreateApplicationBuilder();
         pipeline.UseWebSockets();
         pipeline.Run(http => http.RequestServices.GetRequiredService<LinkEndpoint>().Answer(http));
-        app.Map(LinkProtocol.Path, pipeline.Build()).WithAccess(HttpAccess.Open).WithHelp(
+        var access = new RouteAccess(HttpAccess.Open)
+        {
+            OtherUsers = app.Services.GetRequiredService<AuthenticationSettings>().Slaves ? OtherUsers.Admitted : OtherUsers.Refused,
+            RefusalHeader = LinkProtocol.RefusalHeader,
+        };
+        app.Map(LinkProtocol.Path, pipeline.Build()).WithAccess(access).WithHelp(
             LinkProtocol.Path, "The WebSocket over which an agent speaks to the masters.");
     }
 

@@ -29,7 +29,7 @@ internal static class AboutEndpoints
         var git = BuildText.Git;
         var built = new VersionDocument(BuildText.Date(about.BuiltAt), about.BuiltAt.ToUnixTimeSeconds(), "", git.Branch, git.Sha, git.Tag, MesosRelease.OfApis);
         app.Map(version, IResult (string? jsonp) => JsonResult.Of(built, Json.VersionDocument, jsonp))
-            .WithAccess(HttpAccess.Open)
+            .WithAccess(RouteAccess.Public)
             .WithHelp(version, "The Mesos version whose APIs this program serves, and when this program was built.", Jsonp);
         app.Map(flags, IResult (HttpContext http, string? jsonp) => JsonResult.Of(new(about.FlagsFor(http)), Json.FlagsDocument, jsonp))
             .WithAccess(HttpAccess.Read, RouteAccess.ViewFlags).WithHelp(flags, "The flags that have a value; secrets are masked.", Jsonp);

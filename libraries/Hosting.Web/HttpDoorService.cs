@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Claims;
+using MesosOrleans.Flags;
 using MesosOrleans.Http;
 
 namespace MesosOrleans.Web;
@@ -18,6 +19,9 @@ internal interface IHttpCallers
 
     /// <summary>The rule that keeps the request's principal from reading or changing what it asks for, or null.</summary>
     string? Denial(HttpContext http, HttpAccess access);
+
+    /// <summary>Whether the request has the token of one of an agent's executors.</summary>
+    bool IsExecutor(HttpContext http) => false;
 
     /// <summary>Answers a request of nobody.</summary>
     Task Challenge(HttpContext http);
@@ -96,5 +100,10 @@ internal static class HttpDoorHosting
             .AddSingleton<HttpDoorService>();
 
     /// <summary>After routing, before everything else that answers.</summary>
-    public static void UseHttpDoor(this WebApplication app) => app.Use(app.Services.GetRequiredService<HttpDoorService>().Invoke);
+    public static void UseHttpDoor(this WebApplication app, FlagValues flags)
+    {
+        var guard = app.Services.GetRequiredService<OwnerGuard>();
+        app.Use(new OwnerMiddleware(guard, app.Services.GetRequiredService<IHttpCallers>(), flags).Invoke);
+        app.Use(app.Services.GetRequiredService<HttpDoorService>().Invoke);
+    }
 }

@@ -13,6 +13,14 @@ internal sealed record RouteAccess(HttpAccess Class, params ImmutableArray<strin
 
     public static readonly RouteAccess Metrics = new(HttpAccess.Read) { AdmitsScrapers = true };
 
+    /// <summary>For a route that tells no secret, or that checks every caller itself.</summary>
+    public static readonly RouteAccess Public = new(HttpAccess.Open) { OtherUsers = OtherUsers.Admitted };
+
+    public OtherUsers OtherUsers { get; init; }
+
+    /// <summary>The response header from which the route's clients read the reason of a refusal.</summary>
+    public string? RefusalHeader { get; init; }
+
     /// <summary>Whether a login of an agent's <c>--metrics_credentials</c> may read the route.</summary>
     public bool AdmitsScrapers { get; init; }
 
@@ -24,6 +32,15 @@ internal sealed record RouteAccess(HttpAccess Class, params ImmutableArray<strin
     /// <summary>What the request's method needs besides <see cref="Of"/>, or null.</summary>
     public static RouteAccess? OfMethod(HttpContext http) => http.GetEndpoint()?.Metadata.GetOrderedMetadata<MethodAccess>()
         .FirstOrDefault(one => HttpMethods.Equals(one.Method, http.Request.Method))?.Access;
+}
+
+/// <summary>What a route does for those users of the machine whom the <see cref="OwnerGuard"/> does not trust.</summary>
+internal enum OtherUsers
+{
+    /// <summary>It serves them only if the program asks for a login there.</summary>
+    NeedLogin,
+    Admitted,
+    Refused,
 }
 
 internal sealed record MethodAccess(string Method, RouteAccess Access);

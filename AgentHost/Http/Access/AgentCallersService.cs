@@ -92,6 +92,8 @@ internal sealed partial class AgentCallersService(
         return "a pass is read-only; use a login from --http_credentials";
     }
 
+    public bool IsExecutor(HttpContext http) => executorCallers.Find(http) is not null;
+
     public Task Challenge(HttpContext http)
     {
         // Until it has recovered, the agent cannot tell whose token this is.

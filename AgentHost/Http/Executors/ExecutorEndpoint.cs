@@ -23,8 +23,8 @@ internal sealed partial class ExecutorEndpoint(
     public void Map(IEndpointRouteBuilder app)
     {
         // These routes check their own callers.
-        app.Map("/api/v1/executor", Answer).WithAccess(HttpAccess.Open);
-        app.Map("/slave(1)/api/v1/executor", Answer).WithAccess(HttpAccess.Open);
+        app.Map("/api/v1/executor", Answer).WithAccess(RouteAccess.Public);
+        app.Map("/slave(1)/api/v1/executor", Answer).WithAccess(RouteAccess.Public);
     }
 
     private async Task Answer(HttpContext context)

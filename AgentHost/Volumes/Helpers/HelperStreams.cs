@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.Connection;
 using MesosOrleans.Exec;
-using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Web;
 using Microsoft.AspNetCore.Http.Features;
@@ -16,7 +15,7 @@ internal sealed class HelperStreams(AgentMaster master, IHostApplicationLifetime
     private readonly ConcurrentDictionary<ContainerId, (HelperDoor Door, string? TokenHash)> _doors = new();
 
     /// <summary>The token is the only right that counts. The masters have checked the rights of whoever chose it.</summary>
-    public void Map(IEndpointRouteBuilder app) => app.Map(VolumeHelper.Route, Serve).WithAccess(HttpAccess.Open).WithHelp(
+    public void Map(IEndpointRouteBuilder app) => app.Map(VolumeHelper.Route, Serve).WithAccess(RouteAccess.Public).WithHelp(
         VolumeHelper.Route, "Upgrades to a connection with the task of an export, an import or a move.",
         $"The header {VolumeHelper.TokenHeader} must have the operation's token.");
 

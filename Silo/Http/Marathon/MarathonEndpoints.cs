@@ -1,4 +1,3 @@
-using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Security.Http;
@@ -65,7 +64,7 @@ internal static class MarathonEndpoints
             "pods", "Marathon's pods: GET and POST; of /ID also PUT, PATCH, DELETE, ::status, ::versions, ::instances and ::restart.",
             request => new PodRoutes(request).Answer());
         app.MapUnknownV2();
-        app.Map("/ping", http => TypedResults.Text("pong").ExecuteAsync(http)).WithAccess(HttpAccess.Open)
+        app.Map("/ping", http => TypedResults.Text("pong").ExecuteAsync(http)).WithAccess(RouteAccess.Public)
             .WithHelp("/ping", "Answers 'pong', as Marathon does.");
     }
 

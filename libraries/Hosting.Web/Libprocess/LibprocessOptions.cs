@@ -15,5 +15,8 @@ internal sealed record LibprocessOptions(bool IsEnabled, TlsIdentity? Tls)
     /// <summary>See <see cref="ReplyPolicy"/>.</summary>
     public IReadOnlyList<IPNetwork> Networks { get; init; } = [];
 
+    /// <summary>The names of the messages that any user may send, because their handlers check the sender.</summary>
+    public IReadOnlyList<string> PublicMessages { get; init; } = [];
+
     public long MaxMessageBytes { get; init; } = DefaultMaxMessageBytes;
 }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
 using MesosOrleans.Protocol.Libprocess;
+using MesosOrleans.Web;
 using MesosOrleans.Wire;
 
 namespace MesosOrleans.Libprocess;
@@ -12,7 +13,8 @@ namespace MesosOrleans.Libprocess;
 /// The libprocess side of a silo or an agent. Adapters register handlers before the server starts, and answer through links. The
 /// messages of one connection are handled in order, one at a time, so a handler that waits slows only its own peer.
 /// </summary>
-internal sealed partial class LibprocessTransport(LibprocessOptions options, TimeProvider time, ILogger<LibprocessTransport> log)
+internal sealed partial class LibprocessTransport(
+    LibprocessOptions options, OwnerGuard guard, TimeProvider time, ILogger<LibprocessTransport> log)
 {
     /// <summary>Open connections of <see cref="Send"/> to one address. Further messages are dropped, and the peer asks again.</summary>
     private const int MaxRepliesPerAddress = 256;
@@ -82,6 +84,11 @@ internal sealed partial class LibprocessTransport(LibprocessOptions options, Tim
 
     public async ValueTask<HttpStatusCode> Dispatch(Sender sender, MessageHead head, ReadOnlyMemory<byte>? body)
     {
+        if (!options.PublicMessages.Contains(head.Name) && guard.ValidateClient(sender.Socket) is { } stranger)
+        {
+            return Drop(HttpStatusCode.Forbidden, stranger);
+        }
+
         if (sender.Pid.UnresolvedHost is not null) sender = sender with { Pid = await Resolve(sender.Source, sender.Pid) };
         if (!MayConnect(sender.Source, sender.Pid))
         {

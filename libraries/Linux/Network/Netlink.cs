@@ -7,18 +7,19 @@ namespace MesosOrleans.Linux;
 /// <summary>A netlink socket, for what no program that the agent requires can tell. A failure is a <see cref="Win32Exception"/>.</summary>
 internal sealed unsafe class Netlink : IDisposable
 {
-    public const int Routing = 0, Netfilter = 12;
+    public const int Routing = 0, SocketDiagnostics = 4, Netfilter = 12;
 
     private const int Family = 16, Raw = 3, Interrupted = 4;
     private const ushort RequestFlag = 1, AcknowledgeFlag = 4, DumpFlags = 0x300;
     private const ushort ErrorMessage = 2, DoneMessage = 3;
     private const int HeaderBytes = 16, AttributeHeaderBytes = 4, AttributeTypeMask = 0x3FFF;
 
-    private readonly byte[] _buffer = new byte[64 << 10];
+    private readonly byte[] _buffer;
     private readonly int _socket;
 
-    public Netlink(int protocol)
+    public Netlink(int protocol, int bufferBytes = 64 << 10)
     {
+        _buffer = new byte[bufferBytes];
         _socket = Native.socket(Family, Raw | Native.CloseOnExec, protocol);
         if (_socket < 0) throw new Win32Exception();
     }
@@ -39,6 +40,9 @@ internal sealed unsafe class Netlink : IDisposable
 
     /// <summary>Passes each entry of a table to the callback, which must not use this socket.</summary>
     public void Dump(ushort type, ReadOnlySpan<byte> payload, Action<ReadOnlySpan<byte>> take) => Call(type, DumpFlags, payload, take);
+
+    /// <summary>Passes the one entry that the payload names to the callback.</summary>
+    public void Get(ushort type, ReadOnlySpan<byte> payload, Action<ReadOnlySpan<byte>> take) => Call(type, AcknowledgeFlag, payload, take);
 
     public void Change(ushort type, ReadOnlySpan<byte> payload) => Call(type, AcknowledgeFlag, payload, static _ => { });
 

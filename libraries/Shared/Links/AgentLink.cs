@@ -54,13 +54,15 @@ internal sealed partial class AgentLink : IMasterTransport, IAsyncDisposable
     }
 
     /// <exception cref="FormatException">The address is malformed.</exception>
-    public AgentLink(string master, MasterConnectionOptions options, TimeProvider time, Serializer serializer, GatewayConnector gateways)
+    public AgentLink(
+        string master, MasterConnectionOptions options, TimeProvider time, Serializer serializer, GatewayConnector gateways,
+        SiloValidator? validate = null)
     {
         _gateways = gateways;
         _options = options;
         _time = time;
         _log = options.Logging.CreateLogger<AgentLink>();
-        _dialer = new LinkDialer(master, options.Tls, serializer, _receivers, WakeUp, time);
+        _dialer = new LinkDialer(master, options.Tls, serializer, _receivers, WakeUp, time) { Validate = validate };
         _login = new LinkLogin(options.CredentialSource, options.Tls is not null, time, _log);
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Net.WebSockets;
 using MesosOrleans.Connection;
 using MesosOrleans.Terminal;
@@ -23,16 +24,20 @@ internal sealed class LinkRefusedException(string message, HttpStatusCode status
     public bool IsFinal => StatusCode == HttpStatusCode.Forbidden;
 }
 
+/// <summary>Returns why the server of a connection without TLS must not be taken for a silo, or null.</summary>
+internal delegate string? SiloValidator(EndPoint? own, EndPoint? silo);
+
 /// <summary>Opens the WebSocket of a link.</summary>
 internal static class LinkConnector
 {
     /// <exception cref="LinkRefusedException">The server has answered, but gives no link.</exception>
     /// <exception cref="HttpRequestException">No server has answered, or it is not trusted.</exception>
-    public static async Task<WebSocket> Connect(Uri silo, TlsIdentity? tls, TimeProvider time, CancellationToken cancel)
+    public static async Task<WebSocket> Connect(
+        Uri silo, TlsIdentity? tls, TimeProvider time, CancellationToken cancel, SiloValidator? validate = null)
     {
         var address = new UriBuilder(silo) { Scheme = tls is null ? "ws" : "wss", Port = silo.Port, Path = LinkProtocol.Path }.Uri;
         var handler = HttpClients.Direct(tls?.ToLink());
-        handler.ConnectCallback = (to, stop) => TcpConnector.Connect(to.DnsEndPoint, time, stop);
+        handler.ConnectCallback = (to, stop) => Dial(to.DnsEndPoint, tls is null ? validate : null, time, stop);
         using var http = new HttpMessageInvoker(handler);
         var socket = new ClientWebSocket();
         socket.Options.CollectHttpResponseDetails = true;
@@ -56,8 +61,19 @@ internal static class LinkConnector
         }
     }
 
+    private static async ValueTask<Stream> Dial(DnsEndPoint silo, SiloValidator? validate, TimeProvider time, CancellationToken cancel)
+    {
+        var stream = (NetworkStream)await TcpConnector.Connect(silo, time, cancel);
+        if (validate?.Invoke(stream.Socket.LocalEndPoint, stream.Socket.RemoteEndPoint) is not { } reason) return stream;
+
+        await stream.DisposeAsync();
+        throw new LinkRefusedException(reason, HttpStatusCode.Forbidden, isExplained: true);
+    }
+
     private static Exception Explain(ClientWebSocket socket, WebSocketException problem, bool isTls)
     {
+        if (problem.GetBaseException() is LinkRefusedException untrusted) return untrusted;
+
         var status = socket.HttpStatusCode;
         if (status is not (0 or HttpStatusCode.SwitchingProtocols))
         {

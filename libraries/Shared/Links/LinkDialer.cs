@@ -37,6 +37,8 @@ internal sealed class LinkDialer
         _time = time;
     }
 
+    public SiloValidator? Validate { get; init; }
+
     public IReadOnlyList<Uri> Configured => _book.Configured;
 
     /// <summary>The value of <c>--master</c> for an Orleans client, with the silos that have joined since the agent started.</summary>
@@ -91,7 +93,7 @@ internal sealed class LinkDialer
         LinkChannel? channel = null;
         try
         {
-            var socket = await LinkConnector.Connect(silo, _tls, _time, either.Token);
+            var socket = await LinkConnector.Connect(silo, _tls, _time, either.Token, Validate);
             channel = new LinkChannel(new LinkSocket(socket, _time), _serializer, _time);
             var link = new SiloLink(silo, channel, _receivers, _changed);
             await link.Start(either.Token);

@@ -149,7 +149,7 @@ public sealed class ForeignDriverTests : IDisposable
     [Fact]
     public async Task With_ZooKeeper_an_offer_names_its_agent_which_takes_messages_only_from_the_driver()
     {
-        await using var cluster = await TestCluster.Start(1, $"--zk=zk://127.0.0.1:{FreePorts.Next()}/mesos");
+        await using var cluster = await TestCluster.Start(1, "--insecure", $"--zk=zk://127.0.0.1:{FreePorts.Next()}/mesos");
         await using var driver = new TestDriver(cluster.Master);
         await driver.Register();
         var offers = await driver.Peer.Receive(SchedulerMessages.ResourceOffers);

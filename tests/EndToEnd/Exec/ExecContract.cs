@@ -184,6 +184,10 @@ public abstract class ImageExecContract(ExecCluster cluster) : ExecContract(clus
             await using var client = TestShell.Start("busybox wget -qO- $1", page);
             return await client.Exit() == 0 && client.Printed.Contains("root:", StringComparison.Ordinal);
         });
+
+        await using var stranger = TestShell.Start("setpriv --reuid=61002 busybox wget -qO- $1", page);
+        Assert.Equal(1, await stranger.Exit());
+        await forward.Says("refused a connection: the other end of the connection belongs to user ID 61002");
     }
 
     [Fact]

@@ -48,7 +48,8 @@ public static class SecurityFlags
 
     /// <summary>Whether strangers are let in knowingly.</summary>
     public static readonly Flag<bool> Insecure = Flag.Bool("insecure", false,
-        "Allows listening beyond loopback without authentication or TLS. Use it only on a trusted network.");
+        "Serves everyone who reaches a port that no login protects, as Mesos does, and allows listening beyond loopback without "
+        + "authentication or TLS. Use it only where you trust every user and machine.");
 
     /// <summary>Who may ask an agent over HTTP without a pass of a silo.</summary>
     public static readonly Flag<string?> HttpCredentials = Flag.Optional("http_credentials", FlagKinds.Path,
@@ -61,7 +62,8 @@ public static class SecurityFlags
     /// <summary>Whether executors have to show the secret that their agent gave them (a flag of Mesos 1.3, where it is off unless told).</summary>
     public static readonly Flag<bool> AuthenticateHttpExecutors = Flag.Bool("authenticate_http_executors", false,
         "Requires executors to send MESOS_EXECUTOR_AUTHENTICATION_TOKEN. If unset, a call without a token must come from the executor's "
-        + "container or user. An explicit false lets anyone impersonate an executor. A wrong token is always refused.")
+        + "container or user. An explicit false lets the owner, or anyone if the agent has --insecure or --authenticate_http, "
+        + "impersonate an executor. A wrong token is always refused.")
         .WithoutShownDefault();
 
     /// <summary>Who may do what, as JSON or the path of a file with it.</summary>

@@ -160,7 +160,7 @@ public static class SiloFlags
         .. PartitionFlags.All, .. DomainFlags.OfSilo, GpuHeadroomFlag.Share,
         LowPriorityGc, .. MachineFlags.OfSilo, .. SecurityFlags.All, .. TlsFlags.All, .. LibprocessFlags.OfSilo,
         .. AcmeFlags.All, .. ZooKeeperFlags.All, JoinFlags.Join, JoinFlags.CertificateLifetime, JoinFlags.AgentsEnforceLimits,
-        JoinFlags.SiloNames, AuditFlags.Entries, DefaultUser,
+        JoinFlags.SiloNames, AuditFlags.Entries, DefaultUser, OwnerFlags.LocalUsers,
         .. ProcessFlags.Deployment, MaxCompletedFrameworks, MaxCompletedTasksPerFramework, PublishPerFrameworkMetrics,
         ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(WeightsHaveRoles).WithRule(StrictLasts).WithRule(ReplicasAreUsed).WithRule(QuorumIsMajority).WithRule(SecurityFlags.SecretsAreKnown)

@@ -1,5 +1,5 @@
 using System.Net;
-using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.Linux;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.AgentHost.Executors;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 
-namespace MesosOrleans.AgentHost.Executors;
+namespace MesosOrleans.Linux;
 
 /// <summary>A socket and the user who created it.</summary>
 internal sealed record SocketEntry(uint UserId, string Inode);
