@@ -4,11 +4,9 @@
 #   deploy/secrets.sh && docker compose up --build --detach
 #   docker compose exec silo1 mesos state
 #
-# Nobody authenticates (--insecure): the network of this file has nobody else in it, and its ports are those of this machine alone. Beyond
-# a trial: docs/operating/security.md.
-#
-# http://127.0.0.1:5050 (and 5150, 5250) is the cluster, http://127.0.0.1:9090 Prometheus, http://127.0.0.1:3000 Grafana: user admin, its
-# password in deploy/secrets/grafana_password. Valid for Compose v1 (1.29) and v2.
+# The cluster has TLS and logins, from the files that deploy/secrets.sh creates. https://127.0.0.1:5050 (and 5150, 5250) is its web UI: log
+# in with the name and the secret in deploy/secrets/admin_login. http://127.0.0.1:3000 is Grafana: user admin, its password in
+# deploy/secrets/grafana_password. Valid for Compose v1 (1.29) and v2.
 x-postgres: &postgres
   image: ${POSTGRES_IMAGE:-postgres:17}
   environment:
@@ -43,10 +41,20 @@ x-silo: &silo
     MESOS_CLUSTER: compose
     MESOS_CLUSTER_DATABASE: file:///run/secrets/cluster_database
     MESOS_LOG_REPLICAS: file:///run/secrets/log_replicas
+    MESOS_AUTHENTICATE: "true"
+    MESOS_AUTHENTICATE_SLAVES: "true"
+    MESOS_AUTHENTICATE_HTTP: "true"
+    MESOS_CREDENTIALS: /dev/shm/secrets/credentials
+    MESOS_ACLS: /run/secrets/acls
+    MESOS_TLS_CA: /dev/shm/secrets/ca_certificate
+    MESOS_TLS_CERT: /dev/shm/secrets/silo_certificate
+    MESOS_TLS_KEY: /dev/shm/secrets/silo_key
+    # For 'docker compose exec silo1 mesos ...'.
     MESOS_MASTER: silo1:5050,silo2:5050,silo3:5050
-  secrets:
-    - cluster_database
-    - log_replicas
+    MESOS_CREDENTIAL: /dev/shm/secrets/admin_login
+  secrets: [cluster_database, log_replicas, credentials, admin_login, acls, ca_certificate, silo_certificate, silo_key]
+  # Compose mounts secrets with the owner and mode that they have on the host, so the programs read private copies.
+  entrypoint: ["sh", "-ec", "(umask 077; cp -rL /run/secrets /dev/shm); exec mesos \"$$@\"", "mesos"]
   healthcheck:
     test: ["CMD", "/opt/mesos-orleans/bin/healthy", "5050", "/master/ready"]
     interval: 5s
@@ -71,6 +79,15 @@ x-agent: &agent
   image: mesos-orleans-agent
   environment:
     MESOS_MASTER: silo1:5050,silo2:5050,silo3:5050
+    MESOS_AUTHENTICATE_HTTP: "true"
+    MESOS_CREDENTIAL: /dev/shm/secrets/agent_login
+    MESOS_METRICS_CREDENTIALS: /dev/shm/secrets/agent_metrics_login
+    MESOS_TLS_CA: /dev/shm/secrets/ca_certificate
+    MESOS_TLS_CERT: /dev/shm/secrets/agent_certificate
+    MESOS_TLS_KEY: /dev/shm/secrets/agent_key
+  secrets: [agent_login, agent_metrics_login, ca_certificate, agent_certificate, agent_key]
+  # Tasks run in this container, and must not read the originals either.
+  entrypoint: ["sh", "-ec", "chmod 700 /run/secrets; (umask 077; cp -rL /run/secrets /dev/shm); exec mesos \"$$@\"", "mesos"]
   # Its children that nobody waits for are those of tasks.
   init: true
   healthcheck:
@@ -101,39 +118,45 @@ services:
   silo1:
     <<: *silo
     hostname: silo1
-    command: ["silo", "--ip=0.0.0.0", "--insecure", "--hostname=silo1", "--work_dir=/var/lib/mesos"]
+    command: ["silo", "--ip=0.0.0.0", "--hostname=silo1", "--work_dir=/var/lib/mesos"]
     ports: ["127.0.0.1:5050:5050"]
     volumes: ["silo1:/var/lib/mesos"]
   silo2:
     <<: *silo
     hostname: silo2
-    command: ["silo", "--ip=0.0.0.0", "--insecure", "--hostname=silo2", "--work_dir=/var/lib/mesos"]
+    command: ["silo", "--ip=0.0.0.0", "--hostname=silo2", "--work_dir=/var/lib/mesos"]
     ports: ["127.0.0.1:5150:5050"]
     volumes: ["silo2:/var/lib/mesos"]
   silo3:
     <<: *silo
     hostname: silo3
-    command: ["silo", "--ip=0.0.0.0", "--insecure", "--hostname=silo3", "--work_dir=/var/lib/mesos"]
+    command: ["silo", "--ip=0.0.0.0", "--hostname=silo3", "--work_dir=/var/lib/mesos"]
     ports: ["127.0.0.1:5250:5050"]
     volumes: ["silo3:/var/lib/mesos"]
 
   agent1:
     <<: *agent
     hostname: agent1
-    command: ["agent", "--ip=0.0.0.0", "--insecure", "--hostname=agent1", "--work_dir=/var/lib/mesos"]
+    command: ["agent", "--ip=0.0.0.0", "--hostname=agent1", "--work_dir=/var/lib/mesos"]
     ports: ["127.0.0.1:5051:5051"]
     volumes: ["agent1:/var/lib/mesos"]
   agent2:
     <<: *agent
     hostname: agent2
-    command: ["agent", "--ip=0.0.0.0", "--insecure", "--hostname=agent2", "--work_dir=/var/lib/mesos"]
+    command: ["agent", "--ip=0.0.0.0", "--hostname=agent2", "--work_dir=/var/lib/mesos"]
     ports: ["127.0.0.1:5151:5051"]
     volumes: ["agent2:/var/lib/mesos"]
 
   prometheus:
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
-    command: ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus", "--storage.tsdb.retention.time=15d"]
-    ports: ["127.0.0.1:9090:9090"]
+    command:
+      - --config.file=/etc/prometheus/prometheus.yml
+      - --storage.tsdb.path=/prometheus
+      - --storage.tsdb.retention.time=15d
+      # Prometheus asks for no login, so only Grafana reaches it. Grafana shares this network, and the published port is Grafana's.
+      - --web.listen-address=127.0.0.1:9090
+    ports: ["127.0.0.1:3000:3000"]
+    secrets: [ca_certificate, silo_metrics_password, agent_metrics_password]
     volumes:
       - ./deploy/prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./deploy/prometheus/alerts.yml:/etc/prometheus/alerts.yml:ro
@@ -155,7 +178,7 @@ services:
       GF_ANALYTICS_REPORTING_ENABLED: "false"
     secrets:
       - grafana_password
-    ports: ["127.0.0.1:3000:3000"]
+    network_mode: service:prometheus
     volumes:
       - ./deploy/grafana/provisioning:/etc/grafana/provisioning:ro
       - ./deploy/grafana/dashboards:/var/lib/grafana/dashboards:ro
@@ -192,3 +215,27 @@ secrets:
     file: ./deploy/secrets/cluster_database
   log_replicas:
     file: ./deploy/secrets/log_replicas
+  credentials:
+    file: ./deploy/secrets/credentials
+  admin_login:
+    file: ./deploy/secrets/admin_login
+  agent_login:
+    file: ./deploy/secrets/agent_login
+  agent_metrics_login:
+    file: ./deploy/secrets/agent_metrics_login
+  silo_metrics_password:
+    file: ./deploy/secrets/silo_metrics_password
+  agent_metrics_password:
+    file: ./deploy/secrets/agent_metrics_password
+  ca_certificate:
+    file: ./deploy/secrets/ca.crt
+  silo_certificate:
+    file: ./deploy/secrets/silo.crt
+  silo_key:
+    file: ./deploy/secrets/silo.key
+  agent_certificate:
+    file: ./deploy/secrets/agent.crt
+  agent_key:
+    file: ./deploy/secrets/agent.key
+  acls:
+    file: ./deploy/docker/acls.json

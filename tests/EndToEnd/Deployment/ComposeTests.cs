@@ -18,10 +18,12 @@ public sealed class ComposeTests
 
         Assert.Equal(0, await config.Exit());
         Assert.Equal("", config.Errors);
+        Assert.DoesNotContain(File.ReadLines(file), line => line.Contains("insecure", StringComparison.OrdinalIgnoreCase));
         Assert.Equal(ComposedCluster.Services.Append("grafana").Order(StringComparer.Ordinal), config.Printed.Split('\n').Order(StringComparer.Ordinal));
         Assert.All(
             File.ReadLines(file).Where(line => line.Contains("PASSWORD", StringComparison.OrdinalIgnoreCase) && line[0] != '#'),
-            line => Assert.Matches(@"_FILE: /run/secrets/|__FILE: /run/secrets/|- \w+_password$|^  \w+_password:$|file: \./deploy/secrets/", line));
+            line => Assert.Matches(
+                @"_FILE: /run/secrets/|__FILE: /run/secrets/|- \w+_password$|secrets: \[|^  \w+_password:$|file: \./deploy/secrets/", line));
     }
 
     [Theory, InlineData(1), InlineData(2)]
@@ -40,8 +42,22 @@ public sealed class ComposeTests
         await Eventually.Holds("Prometheus sees three silos and two agents", async () =>
             (await cluster.In("prometheus", "wget -q -O - http://127.0.0.1:9090/api/v1/query?query=sum%28up%29")).Contains("\"5\"]", StringComparison.Ordinal));
 
+        await IsClosed(cluster);
         await cluster.Stop("silo1", "log1");
         Assert.Equal("still", await cluster.In("silo2", "mesos execute --name=task --command='echo still'"));
+    }
+
+    private static async Task IsClosed(ComposedCluster cluster)
+    {
+        const string State = "https://127.0.0.1:5050/master/state";
+        Assert.Equal("200", await cluster.StatusOf("silo1", State, "admin_login"));
+        Assert.Equal("401", await cluster.StatusOf("silo1", State));
+        Assert.Equal("403", await cluster.StatusOf("silo1", State, "agent_login"));
+        Assert.Equal("401", await cluster.StatusOf("agent1", "https://127.0.0.1:5051/state"));
+        Assert.Equal("000", await cluster.StatusOf("prometheus", "http://127.0.0.1:9090/api/v1/targets"));
+
+        const string Search = "cat /run/secrets/agent_login /dev/shm/secrets/agent_login 2> /dev/null | wc -c";
+        Assert.Equal("0", await cluster.In("silo1", $"mesos execute --name=search --command='{Search}'"));
     }
 
     /// <summary>Waits until every service is healthy, and keeps what it saw on the way.</summary>

@@ -52,6 +52,21 @@ internal sealed partial class ComposedCluster(string composer) : IAsyncDisposabl
     /// <summary>Runs a command in the container of a service; answers what it prints.</summary>
     public Task<string> In(string service, string command) => Compose($"exec -T {service} {command}");
 
+    /// <summary>Asks a service from the host, as any of its users can. Returns the status, or 000 if nothing answers.</summary>
+    /// <param name="service">Gets the request, whatever the URL's host.</param>
+    /// <param name="url">Its host is compared with the certificate.</param>
+    /// <param name="login">A file of <c>deploy/secrets</c>.</param>
+    public async Task<string> StatusOf(string service, string url, string? login = null)
+    {
+        var container = await Compose($"ps -q {service}");
+        var address = await Run("docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}' " + container);
+        var user = login is null ? "" : $"--user \"$(tr ' ' : < {login})\"";
+        return await Run($$"""
+            cd "$0/mesos/deploy/secrets"
+            curl -s -m 30 -o /dev/null -w '%{http_code}' --noproxy '*' --cacert ca.crt --connect-to ::{{address}}: {{user}} {{url}} || true
+            """);
+    }
+
     /// <summary>Ends containers at once.</summary>
     public Task Stop(params string[] services) => Compose($"kill {string.Join(' ', services)}");
 

@@ -104,7 +104,9 @@ public sealed class DashboardTests
     [Fact]
     public async Task Prometheus_takes_the_configuration_of_the_composed_cluster()
     {
-        await using var check = TestProgram.StartCommand(["promtool", "check", "config", Path.Combine(Repository.Root, "deploy/prometheus/prometheus.yml")]);
+        // The passwords and the CA that it names exist only in its container.
+        await using var check = TestProgram.StartCommand(
+            ["promtool", "check", "config", "--syntax-only", Path.Combine(Repository.Root, "deploy/prometheus/prometheus.yml")]);
         Assert.Equal(0, await check.Exit());
     }
 

@@ -17,8 +17,9 @@ public sealed class ProvisioningTests
         var source = Assert.Single(Read<DataSourceFile>("datasources").Datasources);
 
         Assert.Equal(("prometheus", "proxy", DashboardDocument.DataSource), (source.Type, source.Access, source.Uid));
-        var address = new Uri(source.Url);
-        Assert.Contains($"127.0.0.1:{address.Port}:{address.Port}", Compose().Services[address.Host].Ports);
+        var services = Compose().Services;
+        Assert.Equal("service:prometheus", services["grafana"].NetworkMode);
+        Assert.Contains($"--web.listen-address={new Uri(source.Url).Authority}", services["prometheus"].Command);
     }
 
     [Fact]
@@ -107,7 +108,10 @@ public sealed class ProvisioningTests
 
     private sealed class Service
     {
-        public List<string> Ports { get; set; } = [];
+        public List<string> Command { get; set; } = [];
+
+        [YamlMember(Alias = "network_mode", ApplyNamingConventions = false)]
+        public string NetworkMode { get; set; } = "";
 
         public List<string> Volumes { get; set; } = [];
     }

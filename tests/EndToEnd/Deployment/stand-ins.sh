@@ -24,7 +24,7 @@ add() {
 }
 
 for program in bash sh cat chmod chown cp cut date dirname env find grep head id ln ls mkdir mkfifo mktemp mv od printf readlink rm sed seq sleep sort tail tar timeout tr true uname wc setpriv hostname nproc xargs \
-    cmp getconf install realpath; do
+    cmp getconf install realpath openssl; do
     add "$(type -P "$program")"
 done
 cp -a "$root$(type -P sh)" "$root/bin/sh"; cp -a "$root$(type -P bash)" "$root/bin/bash"
