@@ -104,7 +104,7 @@ public sealed class OwnerTests : IClassFixture<OwnedCluster>
     public async Task The_executor_of_another_user_starts_its_containers_which_cannot_read_the_agent()
     {
         var api = new MarathonClient(_cluster.Master);
-        var check = $"curl -q -s --noproxy '*' {_cluster.AgentUrl}/state | grep -q 'serves only its owner'";
+        var check = $"curl -q -s --noproxy 127.0.0.1 {_cluster.AgentUrl}/state | grep -q only.its.owner";
         await api.Expect(201, "POST pods", $$"""
             {"id": "/p", "user": "nobody", "containers": [{
               "name": "a", "resources": {"cpus": 0.1, "mem": 64}, "exec": {"command": {"shell": "exec sleep 600"} },
