@@ -34,27 +34,7 @@ internal static class RunOutputs
         var missing = 0;
         await foreach (var task in ChooseTasks(session, runs, run))
         {
-            if (task is not { TaskId: { } id, AgentId: { } agent, FrameworkId: { } framework })
-            {
-                if (isOne) throw new CliException($"there is no output, because no task has started: it is {task.State}");
-                continue;
-            }
-
-            if (!isOne) ServiceSession.Report($"==> index {task.Index}: {task.State} <==");
-            try
-            {
-                var file = session.Values.Get(Stderr) ? "stderr" : "stdout";
-                var isWhole = await sandboxes.CopyOutput(new(agent), new(framework), new(id), file, output, session.Cancel);
-                if (isWhole) continue;
-
-                ServiceSession.Report(Sandboxes.DescribeCut(file));
-                missing++;
-            }
-            catch (IOException e) when (!isOne)
-            {
-                ServiceSession.Report($"index {task.Index}: no output: {e.Message}");
-                missing++;
-            }
+            if (!await Print(session, sandboxes, task, isOne, output)) missing++;
         }
 
         if (missing == 0) return;
@@ -100,6 +80,31 @@ internal static class RunOutputs
         }
 
         return outputs.Results().Count(result => result.IsGood) == indices.Count;
+    }
+
+    /// <summary>Returns false if the task has output that could not be read whole.</summary>
+    private static async Task<bool> Print(ServiceSession session, Sandboxes sandboxes, IndexAnswer task, bool isOne, Stream output)
+    {
+        if (task is not { TaskId: { } id, AgentId: { } agent, FrameworkId: { } framework })
+        {
+            if (isOne) throw new CliException($"there is no output, because no task has started: it is {task.State}");
+            return true;
+        }
+
+        if (!isOne) ServiceSession.Report($"==> index {task.Index}: {task.State} <==");
+        try
+        {
+            var file = session.Values.Get(Stderr) ? "stderr" : "stdout";
+            var isWhole = await sandboxes.CopyOutput(new(agent), new(framework), new(id), file, output, session.Cancel);
+            if (!isWhole) ServiceSession.Report(Sandboxes.DescribeCut(file));
+
+            return isWhole;
+        }
+        catch (IOException e) when (!isOne)
+        {
+            ServiceSession.Report($"index {task.Index}: no output: {e.Message}");
+            return false;
+        }
     }
 
     private static async IAsyncEnumerable<IndexAnswer> ChooseTasks(ServiceSession session, JobRuns runs, RunAnswer run)
