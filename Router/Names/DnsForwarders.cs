@@ -24,7 +24,7 @@ internal sealed class DnsForwarders(IPEndPoint[] servers)
     /// <summary>Returns a server's refusal or failure only if none could help, and null if all were silent.</summary>
     public async Task<byte[]?> Ask(byte[] query, bool isTcp)
     {
-        var first = _preference is var preference && Environment.TickCount64 < preference.Until ? preference.Index : 0;
+        var first = _preference.FirstIndex;
         using var timeout = new CancellationTokenSource(Timeout);
         Dictionary<Task<byte[]?>, int> asking = [];
         byte[]? failure = null;
@@ -86,5 +86,8 @@ internal sealed class DnsForwarders(IPEndPoint[] servers)
         FailureLog.Write("forwarder", $"the DNS forwarder {servers[over]} is slow or dead, so {servers[server]} is asked first");
     }
 
-    private sealed record Preference(int Index, long Until);
+    private sealed record Preference(int Index, long Until)
+    {
+        public int FirstIndex => Environment.TickCount64 < Until ? Index : 0;
+    }
 }
