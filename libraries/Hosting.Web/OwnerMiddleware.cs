@@ -1,5 +1,6 @@
 using System.Net;
 using MesosOrleans.Authentication;
+using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
 using Microsoft.AspNetCore.Connections.Features;
@@ -53,7 +54,7 @@ internal sealed class OwnerMiddleware(OwnerGuard guard, IHttpCallers callers, Fl
 
         // Under TLS the browser compares the name with the certificate.
         var request = http.Request;
-        if (!request.IsHttps && !_hosts.Contains(request.Host.Host))
+        if (!request.IsHttps && !_hosts.Contains(HostNames.AsSent(request.Host.Host)))
         {
             return "the header Host has an unknown name; use localhost, a loopback address or the name in --hostname";
         }
