@@ -56,7 +56,8 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
         return $$"""
             look() { grep -aosH {{string.Join(' ', patterns)}} "$@" || true; }
             find / -path /proc -prune -o -path /sys -prune -o -path /usr -prune -o -path /opt/mesos-orleans -prune \
-                -o -path /srv/shared/release -prune -o -path '*/containerizer/*/usr' -prune -o -type f -print 2> /dev/null > /tmp/files.$$ || true
+                -o -path /srv/shared/release -prune -o -path '*/containerizer/*/usr' -prune \
+                -o -type f -print 2> /dev/null > /tmp/files.$$ || true
             for file in /proc/[0-9]*/cmdline /proc/[0-9]*/environ /proc/[0-9]*/cwd/*; do
                 [ ! -f "$file" ] || echo "$file"
             done >> /tmp/files.$$

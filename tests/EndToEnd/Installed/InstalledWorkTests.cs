@@ -33,7 +33,7 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
         {
             await cluster.Run("systemctl restart mesos-silo");
             foreach (var machine in cluster.Machines) await machine.Run("systemctl daemon-reload; systemctl restart mesos-agent");
-            await cluster.Run("mesos job run --name=after-restart --array=1-2 --cpus=0.1 --constraints=hostname:UNIQUE --command=true", Ada);
+            await cluster.Run("mesos job run --name=both --array=1-2 --cpus=0.1 --constraints=hostname:UNIQUE --command=true", Ada);
             Assert.Empty(await load.Failures());
         }
 

@@ -33,8 +33,10 @@ public sealed class DefaultImageRuntimeTests
     private static string Choose(string has, string former, string implied, bool hasContainers)
     {
         var programs = has.Split(' ');
-        var installed = new ImageRuntimes(programs.Contains("runc") ? "runc" : null, programs.Contains("skopeo"), programs.Contains("docker"));
-        return DefaultImageRuntime.Choose(installed, Enum.Parse<ImageRuntime>(former), Enum.Parse<ImageRuntime>(implied), () => hasContainers)
-            .ToString();
+        var runtime = programs.Contains("runc") ? "runc" : null;
+        var installed = new ImageRuntimes(runtime, programs.Contains("skopeo"), programs.Contains("docker"));
+        return $"{DefaultImageRuntime.Choose(installed, Parse(former), Parse(implied), () => hasContainers)}";
     }
+
+    private static ImageRuntime Parse(string name) => Enum.Parse<ImageRuntime>(name);
 }
