@@ -51,7 +51,8 @@ mesos_need_for_tests() {
     mesos_need "command -v ip" "which makes the network namespaces of the tests" iproute2
     mesos_need "test -x /usr/lib/cni/bridge && command -v iptables" "which give containers networks" containernetworking-plugins iptables
     mesos_need "test -x /lib/systemd/systemd" "which boots the machines of the installed cluster" systemd
-    mesos_need "command -v pgrep && command -v curl && test -x /usr/bin/python3" "which those machines use" procps curl python3
+    mesos_need "command -v pgrep && command -v curl && command -v sudo && test -x /usr/bin/python3" "which those machines use" \
+        procps curl sudo python3
     mesos_need "command -v python3" "which runs the Python test executor" python3
     mesos_need "command -v node" "which runs the JavaScript test executor" nodejs
     mesos_need "command -v dockerd && command -v runc" "which run the containers of the tests" docker.io runc

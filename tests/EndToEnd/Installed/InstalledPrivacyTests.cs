@@ -49,6 +49,41 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
         Assert.Equal("nobody", user);
     }
 
+    [Fact]
+    public async Task A_secret_flag_is_not_left_in_the_command_line_of_sudo()
+    {
+        var lines = await cluster.Machines[1].Run("""
+            sudo mesos agent --master=127.0.0.1:1 --port=5251 --work_dir=/var/lib/under-sudo \
+                --executor_environment_variables='{"A":"planted-under-sudo"}' > sudo.log 2>&1 &
+            until grep -q 'Waiting for a master' sudo.log; do kill -0 $!; sleep 0.1; done
+            tr '\0' ' ' < /proc/$!/cmdline
+            pkill --parent $!
+            """);
+
+        Assert.Matches(@"^sudo mesos agent .* --executor_environment_variables=\*+ $", lines);
+    }
+
+    [Fact]
+    public async Task The_packages_silo_without_init_serves_root_and_its_agent_and_no_other_user()
+    {
+        var machine = cluster.Machines[1];
+        await machine.Run("""
+            systemctl start mesos-silo
+            systemd-run --unit=open-agent --service-type=notify mesos agent --master=127.0.0.1:5050 --port=5351 --work_dir=/var/lib/open
+            """);
+        const string Job = "mesos job run --master=127.0.0.1:5050 --name=open --cpus=0.1 --command='id -un'";
+
+        var refused = await machine.Try(Job, Visitor);
+        var agentsState = await machine.Run("curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:5351/state", Visitor);
+        var ofRoot = await machine.Run($"{Job} > /dev/null; mesos job logs --master=127.0.0.1:5050 open");
+        await machine.Run("systemctl stop open-agent mesos-silo");
+
+        Assert.Equal(1, refused.Code);
+        Assert.Contains("serves only its owner", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal("403", agentsState);
+        Assert.Equal("nobody", ofRoot);
+    }
+
     /// <summary>Prints each place with a marker. The patterns have brackets, so that the script does not find itself.</summary>
     private static string SearchScript(IEnumerable<string> markers)
     {

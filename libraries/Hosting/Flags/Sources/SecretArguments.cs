@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 
@@ -8,9 +7,6 @@ namespace MesosOrleans.Flags;
 /// <summary>Keeps the values of secret flags out of <c>/proc/PID/cmdline</c>, which every user of the machine can read.</summary>
 internal static class SecretArguments
 {
-    // The positions of arg_start and arg_end in proc_pid_stat(5), counted from the field behind the name.
-    private const int StartField = 45, EndField = 46;
-
     /// <summary>Whether a value is private: by its flag, or because it is a URL with a login. The name of a file never is.</summary>
     public static bool IsPrivate(Flag flag, string value)
     {
@@ -20,16 +16,20 @@ internal static class SecretArguments
         return value.Split("://", 2) is [var scheme, var rest] && scheme.All(char.IsAsciiLetter) && rest.Split('/')[0].Contains('@');
     }
 
-    /// <summary>Overwrites the private values in this process's own arguments with asterisks. The runtime has its own copy.</summary>
+    /// <summary>
+    /// Overwrites the private values with asterisks, in this process's own arguments and in those of a sudo that has started it.
+    /// The runtime has its own copy.
+    /// </summary>
     public static void Conceal(IEnumerable<GivenFlag> given)
     {
         var values = given.Where(one => IsPrivate(one.Flag, one.Raw)).SelectMany(one => one.Raw.Split('\0')).ToList();
-        if (values.Count == 0 || FindArguments() is not var (start, length)) return;
+        if (values.Count == 0 || ArgumentArea.Of(Environment.ProcessId) is not { } own) return;
 
-        var arguments = new byte[length];
-        Marshal.Copy(start, arguments, 0, length);
-        foreach (var value in values) Overwrite(arguments, Encoding.UTF8.GetBytes(value + "\0"));
-        Marshal.Copy(arguments, 0, start, length);
+        var arguments = new byte[own.Length];
+        Marshal.Copy(own.Start, arguments, 0, own.Length);
+        Overwrite(arguments, values);
+        Marshal.Copy(arguments, 0, own.Start, own.Length);
+        if (Environment.IsPrivilegedProcess) ConcealInSudo(own, values);
     }
 
     /// <summary>Turns a child's private <c>--name=value</c> arguments into the variables that set the same flags.</summary>
@@ -48,6 +48,32 @@ internal static class SecretArguments
         }
     }
 
+    /// <summary>sudo waits for its command, and shows that command's whole line meanwhile. With a terminal it is two processes.</summary>
+    private static void ConcealInSudo(ArgumentArea child, List<string> values)
+    {
+        try
+        {
+            for (var sudo = ArgumentArea.Of(child.Parent); sudo is { Name: "sudo" }; sudo = ArgumentArea.Of(sudo.Parent))
+            {
+                using var memory = File.OpenHandle($"/proc/{sudo.Pid}/mem", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+                var arguments = new byte[sudo.Length];
+                if (RandomAccess.Read(memory, arguments, sudo.Start) < arguments.Length) return;
+
+                Overwrite(arguments, values);
+                RandomAccess.Write(memory, arguments, sudo.Start);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Console.Error.WriteLine($"other users can read a secret in sudo's command line; give it as file://PATH ({e.Message})");
+        }
+    }
+
+    private static void Overwrite(byte[] arguments, List<string> values)
+    {
+        foreach (var value in values) Overwrite(arguments, Encoding.UTF8.GetBytes(value + "\0"));
+    }
+
     private static void Overwrite(Span<byte> arguments, ReadOnlySpan<byte> terminatedValue)
     {
         for (var at = arguments.IndexOf(terminatedValue); at >= 0; at = arguments.IndexOf(terminatedValue))
@@ -56,20 +82,5 @@ internal static class SecretArguments
             if (isWholeValue) arguments.Slice(at, terminatedValue.Length - 1).Fill((byte)'*');
             arguments = arguments[(at + terminatedValue.Length)..];
         }
-    }
-
-    /// <summary>Returns null on a system that does not tell where the arguments lie.</summary>
-    private static (nint Start, int Length)? FindArguments()
-    {
-        const string Stat = "/proc/self/stat";
-        if (!OperatingSystem.IsLinux() || !File.Exists(Stat)) return null;
-
-        var text = File.ReadAllText(Stat);
-        var fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
-        if (fields.Length <= EndField) return null;
-
-        var start = nint.Parse(fields[StartField], CultureInfo.InvariantCulture);
-        var end = nint.Parse(fields[EndField], CultureInfo.InvariantCulture);
-        return start > 0 && end > start ? (start, (int)(end - start)) : null;
     }
 }
