@@ -10,7 +10,7 @@ public sealed class SmallDisk : IDisposable
     public SmallDisk(string path)
     {
         _path = Directory.CreateDirectory(path).FullName;
-        Run("mount", "-t", "tmpfs", "-o", "size=4m,nr_inodes=500", "tmpfs", _path);
+        Run("mount", "-t", "tmpfs", "-o", "size=4m,nr_inodes=500,mode=755", "tmpfs", _path);
     }
 
     /// <summary>Uses up all blocks, or all inodes, with files in a directory on this disk.</summary>

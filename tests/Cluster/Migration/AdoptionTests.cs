@@ -130,7 +130,7 @@ public sealed class AdoptionTests : IDisposable
         await Run(1, "in the middle of an operation", usual);
         await File.WriteAllBytesAsync(StateFile, Convert.FromBase64String(State)[..^1]);
         await Run(1, $"{StateFile} is damaged", usual);
-        Assert.Equal([$"{New}/lock"], Directory.GetFileSystemEntries(New));
+        Assert.Equal([$"{New}/lock"], Directory.GetFiles(New, "*", SearchOption.AllDirectories));
     }
 
     private async Task<TestProgram> StartMesosTask()

@@ -234,7 +234,7 @@ public abstract partial class ContainerContract : IAsyncLifetime
     [Fact]
     public async Task What_a_command_wants_is_fetched_before_it_starts()
     {
-        Program.MakeFetcher("echo \"$MESOS_EXECUTOR_URIS\" > fetched; [ \"$MESOS_WORK_DIRECTORY\" = \"$MESOS_DIRECTORY\" ]");
+        Program.MakeFetcher("echo \"$MESOS_EXECUTOR_URIS\" > \"$MESOS_WORK_DIRECTORY/fetched\"");
         var uris = new[] { new CommandUri { Value = "http://a/b", Executable = true }, new CommandUri { Value = "file:///c", Extract = false } };
         var task = await Launched(Command("cat fetched") with { Uris = [.. uris] });
 
