@@ -36,9 +36,10 @@ internal sealed partial class ExternalContainerizerClient(
     public async Task<IReadOnlyDictionary<ContainerId, IContainer>> Recover(IReadOnlyCollection<ContainerSpec> known, CancellationToken cancel)
     {
         var own = Guid.NewGuid().ToString();
-        var recovered = await program.Run(calls.Recover(own), cancel);
+        var recovered = await RunUnlessStopped(calls.Recover(own), cancel);
         if (CallVerdict.Problem(ContainerizerCommand.Recover, recovered) is { } problem) throw new ContainerizerException(problem);
-        var listed = CallVerdict.Result(ContainerizerCommand.Containers, await program.Run(calls.Containers(own), cancel), ContainerizerContainersCodec.Instance)
+        var listing = await RunUnlessStopped(calls.Containers(own), cancel);
+        var listed = CallVerdict.Result(ContainerizerCommand.Containers, listing, ContainerizerContainersCodec.Instance)
             .Containers.ToHashSet();
 
         var found = new Dictionary<ContainerId, IContainer>();
@@ -64,6 +65,14 @@ internal sealed partial class ExternalContainerizerClient(
         }
 
         return found;
+    }
+
+    /// <summary>An agent that is told to stop while it recovers has not failed.</summary>
+    private async Task<CallEnding> RunUnlessStopped(ExternalCall call, CancellationToken stop)
+    {
+        var ending = await program.Run(call, stop);
+        stop.ThrowIfCancellationRequested();
+        return ending;
     }
 
     private async Task DestroyOrphan(ContainerId orphan)
