@@ -3,6 +3,8 @@
 # PATH, the unit of silo or agent, and /etc/mesos-orleans/silo or agent to write its flags in, which an update leaves as it is. Nothing is
 # started. --root: below DIR instead, for images and packages.
 set -euo pipefail
+# The silo and tasks run these programs as other users, whatever root's umask is.
+umask 022
 
 usage() { sed -n '2,4s/^# //p' "${BASH_SOURCE[0]}" >&2; exit 2; }
 
@@ -32,6 +34,7 @@ opt="$root/opt/mesos-orleans"
 mkdir -p "$root/opt" "$root/usr/local/bin"
 rm -rf "$opt.next"
 cp -r --preserve=links "$release" "$opt.next"
+chmod -R a+rX,go-w "$opt.next"
 # The native command line needs a C library as new as the one that it was built with. Without it, bin/mesos starts the managed one.
 if [ -z "$root" ] && ! "$opt.next/Cli/mesos" version > /dev/null 2>&1; then
     echo "install: the native command line does not run on this machine, so 'mesos' will start more slowly" >&2

@@ -47,6 +47,7 @@ internal sealed class LocalDirectory : IDisposable
         try
         {
             var path = System.IO.Path.Combine(root, Prefix + Guid.NewGuid().ToString("N")[..8]);
+            PrivateDirectory.CreateParents(path);
             PrivateDirectory.Create(path);
             return new DirectoryInfo(path);
         }

@@ -24,6 +24,15 @@ internal static class PrivateDirectory
         Create(path, Passable);
     }
 
+    /// <summary>Creates the missing parents of a directory so that its future owner can pass them, whatever the umask is.</summary>
+    public static void CreateParents(string path)
+    {
+        if (OperatingSystem.IsWindows() || Path.GetDirectoryName(path.TrimEnd('/')) is not { } parent || Directory.Exists(parent)) return;
+
+        CreateParents(parent);
+        Directory.CreateDirectory(parent).UnixFileMode |= Passable;
+    }
+
     public static void Create(string path, UnixFileMode mode = Closed)
     {
         if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);

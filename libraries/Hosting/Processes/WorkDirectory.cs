@@ -32,6 +32,7 @@ public sealed class WorkDirectory : IDisposable
         var file = System.IO.Path.Combine(full, LockFile);
         try
         {
+            PrivateDirectory.CreateParents(full);
             Directory.CreateDirectory(full);
             var stream = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             WriteOwner(stream);

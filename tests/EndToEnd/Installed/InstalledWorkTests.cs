@@ -90,12 +90,22 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
     }
 
     [Fact]
-    public async Task Root_takes_a_backup_of_the_cluster_and_the_silo_still_owns_its_files()
+    public async Task Root_backs_the_cluster_up_and_restores_it_and_the_unit_starts_on_the_restored_files()
     {
-        await cluster.Run($"mesos backup --work_dir={WorkDir} cluster.backup");
+        await cluster.Run("mesos job run --name=saved --cpus=0.1 --command=true", Bob);
 
-        Assert.Equal("600", await cluster.Run("stat -c %a cluster.backup"));
-        Assert.Equal("", await cluster.Run($"find {WorkDir} ! -user mesos"));
+        await cluster.Run($"""
+            mesos backup --work_dir={WorkDir} cluster.backup
+            systemctl stop mesos-silo
+            cp -r {WorkDir}/security .
+            find {WorkDir} -mindepth 1 -delete
+            mesos restore --work_dir={WorkDir} cluster.backup
+            cp -r security {WorkDir}
+            systemctl start mesos-silo
+            """);
+
+        await Eventually.Holds("the cluster is well", async () => (await cluster.First.Try("mesos status")).Code == 0);
+        await cluster.Run("mesos job start saved; mesos job stop saved", Bob);
     }
 
     [Fact]

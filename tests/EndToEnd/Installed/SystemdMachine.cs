@@ -30,7 +30,7 @@ internal sealed class SystemdMachine(TestProgram keeper, string init, string add
     public Task AwaitBoot() => Eventually.Holds(
         "systemd has booted", async () => (await Try("systemctl is-active multi-user.target")).Code == 0);
 
-    /// <summary>Runs a script of bash in the user's home, as after a login, and returns what it printed. It must succeed.</summary>
+    /// <summary>Runs a script of bash in the user's home, with a strict umask, and returns what it printed. It must succeed.</summary>
     public async Task<string> Run(string script, string user = Root)
     {
         var answer = await Try(script, user);
@@ -49,7 +49,7 @@ internal sealed class SystemdMachine(TestProgram keeper, string init, string add
         await using var shell = TestProgram.StartCommand(
         [
             "nsenter", "--all", $"--target={init}", "setpriv", $"--reuid={user}", $"--regid={user}", "--init-groups", "--reset-env",
-            "env", Path, "NO_COLOR=1", .. inherited, "bash", "-c", $"set -euo pipefail; umask 022; cd; exec < /dev/null\n{script}",
+            "env", Path, "NO_COLOR=1", .. inherited, "bash", "-c", $"set -euo pipefail; umask 077; cd; exec < /dev/null\n{script}",
         ]);
         var code = await shell.Exit(ScriptLimit);
         return new Answer(code, shell.Printed, shell.Errors);
