@@ -41,6 +41,12 @@ internal static class InitCommand
                 + "--work_dir, or --force to make that cluster secure");
         }
 
+        if (SystemdCommands.FindReplacedCluster(workDir) is { } replaced && !flags.Get(Force))
+        {
+            throw new IOException($"the unit mesos-silo has a cluster in {replaced}, whose services a new one would end. To keep them, "
+                + $"stop the unit and give --work_dir={replaced} --force; to give them up, add only --force");
+        }
+
         using var work = WorkDirectory.TakePrivate(workDir, SiloFlags.WorkDir.Name);
         if (File.Exists(folder.ClusterKey))
         {

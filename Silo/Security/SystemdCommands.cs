@@ -10,6 +10,16 @@ internal static class SystemdCommands
 
     public static bool IsInstalled => File.Exists($"{Settings}/silo");
 
+    /// <summary>
+    /// Returns the directory of another cluster that the unit runs, or null. Its agents would take a new cluster for their own, and end
+    /// their tasks.
+    /// </summary>
+    public static string? FindReplacedCluster(string workDir)
+    {
+        var path = Path.TrimEndingDirectorySeparator(workDir);
+        return UnitDirectories.Contains(path) ? Array.Find(UnitDirectories, other => other != path && SiloCluster.HasUsed(other)) : null;
+    }
+
     public static string Describe(string workDir, string token)
     {
         if (!UnitDirectories.Contains(Path.TrimEndingDirectorySeparator(workDir)))

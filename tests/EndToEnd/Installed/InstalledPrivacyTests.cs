@@ -64,7 +64,7 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
     }
 
     [Fact]
-    public async Task The_packages_silo_without_init_serves_root_and_its_agent_and_no_other_user()
+    public async Task The_packages_silo_without_init_serves_only_root_and_its_agent_and_init_does_not_replace_it()
     {
         var machine = cluster.Machines[1];
         await machine.Run("""
@@ -76,12 +76,15 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
         var refused = await machine.Try(Job, Visitor);
         var agentsState = await machine.Run("curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:5351/state", Visitor);
         var ofRoot = await machine.Run($"{Job} > /dev/null; mesos job logs --master=127.0.0.1:5050 open");
+        var init = await machine.Try($"mesos init --ip={machine.Address} --work_dir={WorkDir}");
         await machine.Run("systemctl stop open-agent mesos-silo");
 
         Assert.Equal(1, refused.Code);
         Assert.Contains("serves only its owner", refused.Errors, StringComparison.Ordinal);
         Assert.Equal("403", agentsState);
         Assert.Equal("nobody", ofRoot);
+        Assert.Contains("has a cluster in /var/lib/mesos-silo", init.Errors, StringComparison.Ordinal);
+        Assert.Equal("", await machine.Run($"ls {WorkDir}"));
     }
 
     /// <summary>Prints each place with a marker. The patterns have brackets, so that the script does not find itself.</summary>
