@@ -22,7 +22,7 @@ internal static class AgentDirectories
         // Any user can make a link or a directory in /tmp, but nothing that belongs to this agent's user.
         var isOwnLinkOrNone = FileStatusStore.Of(formerDefault) is { Kind: FileKind.Directory } || IsOwn(formerDefault);
         var hasData = isOwnLinkOrNone && IsOwn(Path.Combine(formerDefault, "meta"));
-        return flags.With(AgentFlags.WorkDir, hasData ? formerDefault : Path.Combine(PrivateDirectory.StateRoot, "agent"));
+        return flags.With(AgentFlags.WorkDir, hasData ? formerDefault : SavedSettings.AgentWorkDir);
     }
 
     /// <summary>Locks the work directory. Tasks can pass through it to their sandboxes and volumes, and list nothing.</summary>

@@ -11,7 +11,17 @@ internal static class SavedSettings
     /// <summary>Apart from the user's settings, which silos and agents read too.</summary>
     public static SecurityFolder Login { get; } = new(Path.Combine(Path.GetDirectoryName(ProgramFlags.UserSettings)!, "login"));
 
-    private static string AgentWorkDir => Path.Combine(Hosting.PrivateDirectory.StateRoot, "agent");
+    /// <summary>The default. A machine whose only agent has its data where the package of 0.3.0 put it goes on with that one.</summary>
+    public static string AgentWorkDir
+    {
+        get
+        {
+            const string OfFormerPackage = "/var/lib/mesos-agent";
+            var usual = Path.Combine(Hosting.PrivateDirectory.StateRoot, "agent");
+            var staysThere = Environment.IsPrivilegedProcess && Directory.Exists($"{OfFormerPackage}/meta") && !Directory.Exists(usual);
+            return staysThere ? OfFormerPackage : usual;
+        }
+    }
 
     public static FolderSettings? Find(FlagValues values) => values.Set.Name.Split(' ') switch
     {

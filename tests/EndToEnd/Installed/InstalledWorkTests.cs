@@ -109,6 +109,15 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
     }
 
     [Fact]
+    public async Task The_agent_command_that_init_prints_means_the_same_agent_as_the_unit()
+    {
+        var byHand = await cluster.Machines[1].Try($"mesos agent --join={cluster.Token} --port=5451");
+
+        Assert.Equal(1, byHand.Code);
+        Assert.Contains("/var/lib/mesos/agent is in use by another live process", byHand.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_agent_without_a_runtime_and_the_doctor_say_what_to_install()
     {
         var printed = await cluster.Machines[1].Run("""
