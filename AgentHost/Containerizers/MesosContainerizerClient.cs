@@ -5,6 +5,7 @@ using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Tasks;
+using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.Launcher;
 using MesosOrleans.Protocol;
 
@@ -26,6 +27,7 @@ internal sealed class MesosContainerizerClient(
         if (spec.Command.Length == 0)
             throw new ContainerizerException("the command is empty: set its 'value', or use an image that has an entry point");
         var account = ContainerUserClient.Account(spec.User);
+        if (account is not null) VolumeReach.Demand(spec.PersistentVolumes, account);
         var isolations = ImmutableArray.CreateBuilder<IIsolation>(isolators.All.Length);
         LaunchedTask? task = null;
         try
@@ -99,7 +101,7 @@ internal sealed class MesosContainerizerClient(
         Argv = spec.Arguments is { } arguments ? [spec.Command, .. arguments.Skip(1)] : ["/bin/sh", "-c", spec.Command],
         Argv0 = spec.Arguments?.FirstOrDefault(),
         IsHelper = spec.Arguments is not null && spec.Command == ContainerizerHosting.ExecutorPath,
-        Environment = LoginVariables.Add(spec.Environment, account),
+        Environment = LoginVariables.Add(spec.Environment, account, spec.Directory),
         WorkingDirectory = spec.Directory,
         StdoutPath = SandboxPath.OutputName,
         StderrPath = SandboxPath.ErrorsName,

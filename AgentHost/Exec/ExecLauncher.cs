@@ -43,7 +43,7 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
             Admission = spec.Admit(),
             Argv = spec.Words,
             Argv0 = spec.Command.Shell ? null : spec.Command.Arguments.FirstOrDefault(),
-            Environment = LoginVariables.Add(variables, account),
+            Environment = LoginVariables.Add(variables, account, spec.Sandbox),
             WorkingDirectory = spec.Sandbox,
             StdoutPath = "-",
             StderrPath = "-",

@@ -16,11 +16,14 @@ internal static class LoginVariables
     }
 
     /// <summary>Adds the values that the task has not set itself. A null account is the agent's.</summary>
-    public static IReadOnlyDictionary<string, string> Add(IReadOnlyDictionary<string, string> variables, UserAccount? account)
+    public static IReadOnlyDictionary<string, string> Add(
+        IReadOnlyDictionary<string, string> variables, UserAccount? account, string sandbox)
     {
         if (account is null) return variables;
         var all = new Dictionary<string, string>(variables, StringComparer.Ordinal);
-        all.TryAdd("HOME", account.Home);
+
+        // Programs keep caches and settings there, and accounts such as nobody have no home.
+        all.TryAdd("HOME", Directory.Exists(account.Home) ? account.Home : sandbox);
         all.TryAdd("USER", account.Name);
         all.TryAdd("LOGNAME", account.Name);
         return all;

@@ -108,7 +108,7 @@ public sealed class NeighbourTests(GuardedCluster guarded)
         File.SetUnixFileMode(guarded.Cluster.Folder, (UnixFileMode)0x1ED);
         var info = new FrameworkInfo { Name = "bob's", User = "nobody" };
         await using var bob = await TestFramework.Subscribe(guarded.Cluster.Master, info, new() { Credential = GuardedCluster.Bob });
-        var task = TestFramework.Command("login", """[ "$HOME $USER $LOGNAME" = "$(echo ~nobody) nobody own" ]""");
+        var task = TestFramework.Command("login", """[ "$HOME $USER $LOGNAME" = "$MESOS_SANDBOX nobody own" ]""");
         await bob.Launch(task with { Command = task.Command! with { Environment = [new("LOGNAME", "own")] } });
 
         Assert.Equal(TaskState.Finished, (await bob.Reaches("login", TaskState.Finished)).State);

@@ -118,6 +118,24 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
     }
 
     [Fact]
+    public async Task A_service_that_could_not_reach_its_volume_does_not_start_and_names_the_closed_directory()
+    {
+        foreach (var machine in cluster.Machines) await machine.Run("chmod o-x /var/lib/mesos/agent");
+
+        var deployment = await cluster.First.Try("""
+            mesos service run --timeout=2mins - <<'END'
+            {id: unreachable, cmd: exec sleep 900, cpus: 0.1, rollout: {deadlineSeconds: 10},
+             container: {type: MESOS, volumes: [{containerPath: data, mode: RW, persistent: {size: 8}}]}}
+            END
+            """, Bob);
+        foreach (var machine in cluster.Machines) await machine.Run("chmod o+x /var/lib/mesos/agent");
+        await cluster.Run("mesos service stop unreachable --destroy_volumes", Bob);
+
+        Assert.Equal(1, deployment.Code);
+        Assert.Contains("'svc-ads' cannot pass /var/lib/mesos/agent to reach its volume", deployment.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_agent_without_a_runtime_and_the_doctor_say_what_to_install()
     {
         var printed = await cluster.Machines[1].Run("""
