@@ -8,7 +8,7 @@ internal static class VariableFlags
 {
     private static readonly Flag<string[]?> Var = Flag.Optional("var",
         new FlagKind<string[]>("NAME=VALUE", "a name and a value, for example TAG=1.2", ParseAssignments),
-        "Sets one of the file's variables. May be repeated.").FromCommandLineOnly().AsRepeatable();
+        "Sets one of the file's variables. May be repeated.").FromCommandLineOnly().AsRepeatable().AsConcealed();
 
     private static readonly Flag<string[]?> EnvFiles = Flag.Optional("env_file",
         new FlagKind<string[]>("PATH", "a file with lines of NAME=VALUE", text => text.Split('\0')),

@@ -15,7 +15,7 @@ internal static class ExecuteFlags
     public static readonly Flag<TaskInfo?> Task = Flag.Optional("task",
         new FlagKind<TaskInfo>("JSON", "a TaskInfo as JSON, for example file:///tmp/task.json", ExecuteTask.Parse),
         "The whole task, as a TaskInfo of the v1 API. Replaces --name, --command, --resources, --env and --docker_image.")
-        .FromCommandLineOnly();
+        .FromCommandLineOnly().AsConcealed();
 
     public static readonly Flag<string> Role =
         Flag.Of("role", FlagKinds.Word, "*", "Role to subscribe with. The task uses the role's reservations first.").FromCommandLineOnly();
