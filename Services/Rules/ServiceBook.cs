@@ -38,6 +38,7 @@ internal sealed class ServiceBook : IWorkload
         _deployments = new(_table, access);
         _newRound = () => new(_table, _agents, recovery, access.DefaultUser, principal);
         (Publishing, Uses) = (new(_table, stored, access), new(_table, access));
+        _table.Routes.IsWithdrawn = Publishing.IsWithdrawn;
         Setups = new(_table, access.DefaultUser);
         QueueGrants = new(stored, access);
         Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, Uses, Setups.Volumes, QueueGrants);

@@ -37,6 +37,9 @@ internal static class ServiceRecords
     /// <summary>By role.</summary>
     public static readonly RecordKind<Routing.PublishGrant> Grant = Routing.PublishGrant.Kind;
 
+    /// <summary>By role: a grant that a restore brought back, and that a silo has revoked or changed again.</summary>
+    public static readonly RecordKind<Routing.PublishGrant> WithdrawnGrant = new("service-withdrawn-grant");
+
     /// <summary>The guard of all these records: a random name of the scheduler that wrote last.</summary>
     public static readonly RecordKind<string> Writer = new("service-writer");
 
@@ -45,7 +48,7 @@ internal static class ServiceRecords
         Framework.Name, Service.Name, Version.Name, Copy.Name, Group.Name, Deployment.Name, Release.Name, Scale.Name, Orphan.Name,
         Restored.Name, Recovery.Name, RecoveryAgent.Name, Grant.Name, Operation.Name, Backups.Name, JobBook.Kind.Name, ArrayBook.Kind.Name,
         ArrayBook.IndexKind.Name, ArrayBook.PageKind.Name, JobLines.Kind.Name, QueueGrant.Kind.Name, AgentHold.Kind.Name,
-        UsageLedger.Kind.Name,
+        UsageLedger.Kind.Name, WithdrawnGrant.Name,
     ];
 
     public static string KeyOf(ServiceDefinition version) => $"{version.Id}@{version.Version.ToUnixTimeMilliseconds()}";

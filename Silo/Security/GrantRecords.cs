@@ -16,10 +16,14 @@ internal static class GrantRecords
     public static ImmutableDictionary<string, string> In(RecordTable table) => Kinds.SelectMany(table.OfKind)
         .ToImmutableDictionary(record => $"{record.Kind} {record.Key}", record => Convert.ToBase64String(record.Value!));
 
-    /// <summary>A null value removes the grant.</summary>
-    public static void Stage(FencedRecords<string> records, string key, string? value)
+    /// <summary>Replaces a restored grant. A null value removes it.</summary>
+    public static void Stage(FencedRecords<string> records, string key, string? value, string? restored)
     {
         var kindAndRole = key.Split(' ', 2);
         records.Stage(kindAndRole[0], kindAndRole[1], value is null ? null : Convert.FromBase64String(value));
+
+        // The restore has also brought back the services that published under it.
+        if (kindAndRole[0] == PublishGrant.Kind.Name && restored is not null)
+            records.Stage(ServiceRecords.WithdrawnGrant.Name, kindAndRole[1], Convert.FromBase64String(restored));
     }
 }

@@ -98,7 +98,7 @@ internal sealed partial class RightsMemory(
             repeated = known.GrantsToRepeat(restore, GrantRecords.In(table));
             foreach (var (key, value) in repeated)
             {
-                GrantRecords.Stage(records, key, value);
+                GrantRecords.Stage(records, key, value, restore.Grants.GetValueOrDefault(key));
             }
 
             return Task.FromResult(repeated.Count > 0);

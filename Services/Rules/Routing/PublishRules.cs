@@ -6,6 +6,7 @@ namespace MesosOrleans.Services;
 internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IServiceAccess access)
 {
     private readonly Dictionary<string, PublishGrant> _grants = new(stored.All(ServiceRecords.Grant));
+    private readonly Dictionary<string, PublishGrant> _withdrawn = new(stored.All(ServiceRecords.WithdrawnGrant));
 
     public PublishGrant[] Grants => [.. _grants.Values.OrderBy(grant => grant.Role, StringComparer.Ordinal)];
 
@@ -23,8 +24,13 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
         _grants.Remove(role);
         if (grant is null) table.Turn.Delete(ServiceRecords.Grant, role);
         else table.Turn.Put(ServiceRecords.Grant, role, _grants[role] = grant);
+        if (_withdrawn.Count > 0) ReviewWithdrawn();
         return new();
     }
+
+    /// <summary>Whether a restore brought this address back under a grant that has ended since. No router serves it.</summary>
+    public bool IsWithdrawn(ServiceDefinition version, Publication one) =>
+        Allow(_withdrawn.Values, version, one) && !Allow(_grants.Values, version, one);
 
     public ServiceResult? Refusal(ChangePlan plan)
     {
@@ -46,6 +52,16 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
         return null;
     }
 
+    /// <summary>A new grant may allow a withdrawn address again. The withdrawn grants are forgotten once no service rests on them.</summary>
+    private void ReviewWithdrawn()
+    {
+        foreach (var service in table.Routed) table.Routes.Touch(service.Id);
+        if (table.Routed.SelectMany(ClaimsOf).Any(claim => IsWithdrawn(claim.Item1, claim.Item2))) return;
+
+        foreach (var role in _withdrawn.Keys) table.Turn.Delete(ServiceRecords.WithdrawnGrant, role);
+        _withdrawn.Clear();
+    }
+
     private static IEnumerable<(ServiceDefinition, Publication)> PublicationsOf(ServiceDefinition version) =>
         Publication.WithRedirects(version.Publish).Select(one => (version, one));
 
@@ -58,6 +74,7 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
     /// <summary>A team can go on changing a service that an operator has published for it.</summary>
     private bool IsNew((ServiceDefinition Version, Publication One) claim) =>
         table.Services.GetValueOrDefault(claim.Version.Id) is not { } service
+        || IsWithdrawn(claim.Version, claim.One)
         || !ClaimsOf(service).Any(old => KeyOf(old) == KeyOf(claim) && old.Item2.Agents.SequenceEqual(claim.One.Agents));
 
     private static (string, int, bool, bool, string, string) KeyOf((ServiceDefinition Version, Publication One) claim) =>
@@ -79,7 +96,8 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
     private string? Denial(string? principal, ServiceDefinition version, Publication one)
     {
         var (role, grants) = (version.Task.Role, _grants.Values.Where(grant => grant.AppliesTo(version.Task.Role)).ToList());
-        return (grants is [] ? access.Owns(principal, null) : Allow(grants, version, one)) ? null
+        var needsNoGrant = grants is [] && access.Owns(principal, null) && !IsWithdrawn(version, one);
+        return needsNoGrant || Allow(grants, version, one) ? null
             : $"{version.Id} may not publish {one}, because role '{role}' has "
                 + (grants is [] ? "no grant. " : $"only {string.Join("; ", grants)}. ")
                 + $"An operator can change that with 'mesos publish allow {role}'.";

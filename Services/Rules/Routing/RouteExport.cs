@@ -23,6 +23,9 @@ internal sealed class RouteExport(ServiceTable table)
     private HashSet<string> _lagging = [];
     private DateTimeOffset? _askedAt;
 
+    /// <summary>Names the publications that the rows leave out.</summary>
+    public Func<ServiceDefinition, Publication, bool> IsWithdrawn { get; set; } = (_, _) => false;
+
     public bool HasNews => _stream is { IsBehind: true };
 
     /// <summary>A route of an old version stays while a copy of it runs, so a failed update takes no address away.</summary>
@@ -47,12 +50,12 @@ internal sealed class RouteExport(ServiceTable table)
         return _stream.Next(cursor, id => table.Find(id) is { } service ? JsonSerializer.Serialize(RowOf(service)) : null);
     }
 
-    private static RouteRow RowOf(ServiceState service)
+    private RouteRow RowOf(ServiceState service)
     {
         List<RouteClaim> claims = [];
         foreach (var version in InForce(service))
         {
-            foreach (var one in Publication.WithRedirects(version.Publish))
+            foreach (var one in Publication.WithRedirects(version.Publish).Where(one => !IsWithdrawn(version, one)))
             {
                 if (!claims.Exists(newer => newer.Publication.ConflictsWith(one)))
                     claims.Add(new(one, version.Task.Role, version.ConfigVersion.ToUnixTimeMilliseconds()));

@@ -90,12 +90,16 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
     }
 
     [Fact]
-    public async Task Root_backs_the_cluster_up_and_restores_it_and_the_unit_starts_on_the_restored_files()
+    public async Task The_unit_starts_on_what_root_has_restored_and_an_address_that_was_revoked_since_stays_closed()
     {
-        await cluster.Run("mesos job run --name=saved --cpus=0.1 --command=true", Bob);
+        const string Page = "curl -fsS -o /dev/null http://127.0.0.1:8095/";
+        await cluster.Run("mesos publish allow ads --ports=8095");
+        await cluster.Run("mesos service run --name=saved --cpus=0.1 --publish=http://:8095 --health_path=/ "
+            + "--command='exec python3 -m http.server $PORT0'", Bob);
+        await cluster.Run($"mesos backup --work_dir={WorkDir} cluster.backup");
+        await cluster.Run("mesos service stop saved; mesos publish revoke ads");
 
         await cluster.Run($"""
-            mesos backup --work_dir={WorkDir} cluster.backup
             systemctl stop mesos-silo
             cp -r {WorkDir}/security .
             find {WorkDir} -mindepth 1 -delete
@@ -104,8 +108,13 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
             systemctl start mesos-silo
             """);
 
-        await Eventually.Holds("the cluster is well", async () => (await cluster.First.Try("mesos status")).Code == 0);
-        await cluster.Run("mesos job start saved; mesos job stop saved", Bob);
+        await Eventually.Holds("the restored service runs", async () =>
+            (await cluster.First.Try("mesos service status saved", Bob)).Printed.Contains(" healthy ", StringComparison.Ordinal));
+        Assert.Contains("has no grant", (await cluster.First.Try("mesos service scale saved 2", Bob)).Errors, StringComparison.Ordinal);
+        Assert.NotEqual(0, (await cluster.First.Try(Page)).Code);
+        await cluster.Run("mesos publish allow ads --ports=8095");
+        await Eventually.Holds("the address is served again", async () => (await cluster.First.Try(Page)).Code == 0);
+        await cluster.Run("mesos service stop saved", Bob);
     }
 
     [Fact]
