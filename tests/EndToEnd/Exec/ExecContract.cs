@@ -123,7 +123,8 @@ public abstract class ExecContract(ExecCluster cluster)
         File.WriteAllText(cluster.SandboxOf("chatty") + "/go", "");
 
         Assert.Equal(new Answer(0, "first\n" + Numbers, ""), await Mesos.End(logs));
-        var errors = new DirectoryInfo(cluster.SandboxOf("chatty")).GetFiles("stderr*");
+        var errors = new DirectoryInfo(cluster.SandboxOf("chatty")).GetFiles("stderr*")
+            .Where(file => file.Extension != ".cut").ToArray();
         Assert.Equal((21, 16384), (errors.Length, errors.Max(file => file.Length)));
     }
 
