@@ -38,6 +38,9 @@ internal static class ContainerizerHosting
 
         if (plan.HasExternal)
         {
+            if (ChildWatchService.Obstacle is { } obstacle)
+                throw new ContainerizerException($"this agent cannot call a containerizer, because {obstacle}");
+
             services
                 .AddSingleton(new ExternalSettings
                 {

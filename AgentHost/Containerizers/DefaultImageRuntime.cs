@@ -28,6 +28,8 @@ internal sealed record DefaultImageRuntime(FlagValues Flags, string? Warning)
             return new(flags, null);
         }
 
+        if (ChildWatchService.Obstacle is { } obstacle) return new(flags, $"this agent runs no images, because {obstacle}");
+
         var installed = ImageRuntimes.Find(flags.Get(DockerFlags.Socket));
         var former = Enum.TryParse<ImageRuntime>(PrivateFile.ReadOrNull(record), out var read) ? read : ImageRuntime.None;
         var runtime = Choose(installed, former, Implied(flags), () => HasContainers(workDirectory));

@@ -11,6 +11,10 @@ internal sealed class ChildWatchService : IDisposable
 
     public ChildWatchService() => _signal = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => LookAtAll());
 
+    /// <summary>Why children cannot be watched, or null. In process 1, .NET itself reaps every child and discards its status.</summary>
+    public static string? Obstacle =>
+        Environment.ProcessId == 1 ? "it is process 1: start it under an init process, as with 'docker run --init'" : null;
+
     /// <summary>The raw status of a child, when it has ended; nobody else may ask the system for it.</summary>
     public Task<int> Ended(int pid)
     {

@@ -165,6 +165,16 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
     }
 
     [Fact]
+    public async Task An_agent_that_is_process_1_refuses_a_containerizer_whose_ends_it_would_miss()
+    {
+        var agent = await cluster.Machines[1].Try(
+            "unshare --pid --fork --mount-proc mesos agent --master=127.0.0.1:1 --port=0 --work_dir=/var/lib/one --image_providers=docker");
+
+        Assert.Equal(1, agent.Code);
+        Assert.Contains("because it is process 1", agent.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_doctor_finds_nothing_bad_until_the_settings_with_the_token_are_opened_to_all()
     {
         var machine = cluster.Machines[1];
