@@ -38,7 +38,11 @@ internal sealed class Sandboxes : IDisposable
     /// <exception cref="IOException">It cannot be had; the message says why.</exception>
     /// <exception cref="MasterUnreachableException">The silo cannot be asked where it is.</exception>
     public Task<bool> CopyOutput(SlaveId slave, FrameworkId framework, TaskId task, string file, Stream target, CancellationToken cancel) =>
-        Download(slave, PathOf(slave, framework, task, file), "&joined=true", target, cancel);
+        CopyOutput(slave, PathOf(slave, framework, task, file), target, cancel);
+
+    /// <summary>The same for an output by its path.</summary>
+    public Task<bool> CopyOutput(SlaveId slave, string path, Stream target, CancellationToken cancel) =>
+        Download(slave, path, "&joined=true", target, cancel);
 
     /// <summary>Copies a file; a few failures of the network, and a silo that is too busy to answer, are passed over.</summary>
     /// <param name="slave">Whose it is.</param>

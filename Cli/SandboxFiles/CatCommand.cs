@@ -24,8 +24,12 @@ internal static class CatCommand
         using var sandboxes = new Sandboxes(master);
         var target = await SandboxTarget.Find(values, "stdout", master, interrupt.Token);
         await using var output = Console.OpenStandardOutput();
-        await sandboxes.Copy(new SlaveId(target.Found.Task.SlaveId), target.Path, output, interrupt.Token);
+        var slave = new SlaveId(target.Found.Task.SlaveId);
+        var name = Path.GetFileName(target.Path);
+        var isWhole = true;
+        if (name is "stdout" or "stderr") isWhole = await sandboxes.CopyOutput(slave, target.Path, output, interrupt.Token);
+        else await sandboxes.Copy(slave, target.Path, output, interrupt.Token);
         await output.FlushAsync(interrupt.Token);
-        return ExitCodes.Ok;
+        return isWhole ? ExitCodes.Ok : throw new CliException(Sandboxes.DescribeCut(name));
     }
 }

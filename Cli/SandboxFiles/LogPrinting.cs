@@ -20,10 +20,12 @@ internal static class LogPrinting
     }
 
     /// <summary>Copies until the reader has caught up with the writer.</summary>
-    public static async Task CopyTo(this LogReader reader, Stream output, CancellationToken cancel)
+    public static async Task CopyTo(this LogReader reader, Stream output, Action? onGap, CancellationToken cancel)
     {
         while (await reader.NextWithWarning(cancel) is { } chunk)
         {
+            if (chunk.Break == LogBreak.Gap) onGap?.Invoke();
+
             // The position is already behind the chunk, so cancelling must not lose it.
             await output.WriteAsync(chunk.Bytes, CancellationToken.None);
         }

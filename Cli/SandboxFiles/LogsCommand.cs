@@ -140,7 +140,7 @@ internal static class LogsCommand
             if (!values.Get(Follow))
             {
                 var start = await view.Range.FindStart(log.LogAt(slaves), cancel);
-                await new LogReader(log.LogAt(slaves)) { Position = start }.CopyTo(view.Output, cancel);
+                await new LogReader(log.LogAt(slaves)) { Position = start }.CopyTo(view.Output, onGap: null, cancel);
                 return;
             }
 

@@ -53,7 +53,8 @@ internal static class ExecuteCommand
             {
                 var end = await run.UntilEnd(limit.Token);
                 await run.PrintOutput(end, interrupt.Token);
-                return TaskEnd.ExitCodeOf(end);
+                var exitCode = TaskEnd.ExitCodeOf(end);
+                return exitCode == ExitCodes.Ok && run.CutOutput is { } cut ? throw new CliException(Sandboxes.DescribeCut(cut)) : exitCode;
             }
             catch (OperationCanceledException) when (limit.IsCancellationRequested)
             {

@@ -25,6 +25,9 @@ internal sealed class ExecuteRun(ISchedulerClient scheduler, MasterHttp master, 
     private Task? _killing;
     private bool _isLaunched;
 
+    /// <summary>The name of an output of which a part was rotated away before it was read, or null.</summary>
+    public string? CutOutput { get; private set; }
+
     /// <summary>Launches the task with the first offer that fits, tells its changes, and answers the last one.</summary>
     public async Task<TaskStatus> UntilEnd(CancellationToken cancel)
     {
@@ -133,7 +136,7 @@ internal sealed class ExecuteRun(ISchedulerClient scheduler, MasterHttp master, 
     private Task Copy(SlaveId slave, string file, Stream target)
     {
         var path = Sandboxes.PathOf(slave, scheduler.FrameworkId, new TaskId(task.Executor?.ExecutorId.Value ?? task.TaskId.Value), file);
-        return new TaskOutput(sandboxes, _slaves, slave, path, target).Copy(_ended.Task, _closing.Token);
+        return new TaskOutput(sandboxes, _slaves, slave, path, target, () => CutOutput = file).Copy(_ended.Task, _closing.Token);
     }
 
     private void Answer(Offer offer)

@@ -7,7 +7,7 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.Cli.Tasks;
 
 /// <summary>Copies one log of a task while the task runs.</summary>
-internal sealed class TaskOutput(Sandboxes sandboxes, SlaveHttp slaves, SlaveId slave, string path, Stream target)
+internal sealed class TaskOutput(Sandboxes sandboxes, SlaveHttp slaves, SlaveId slave, string path, Stream target, Action onGap)
 {
     private const int AttemptsAfterEnd = 10;
 
@@ -25,7 +25,7 @@ internal sealed class TaskOutput(Sandboxes sandboxes, SlaveHttp slaves, SlaveId 
                 var position = reader?.Position;
                 reader = new LogReader(slaves.Log(slave.Value, await sandboxes.AddressOf(slave, cancel), path));
                 reader.Position = position ?? reader.Position;
-                await reader.CopyTo(target, cancel);
+                await reader.CopyTo(target, onGap, cancel);
                 if (isLast) return;
             }
             catch (FileNotFoundException) when (isLast)

@@ -90,6 +90,19 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
     }
 
     [Fact]
+    public async Task Cat_joins_a_rotated_output_and_neither_it_nor_execute_succeeds_with_a_cut_one()
+    {
+        const string Small = "--env=CONTAINER_LOGGER_MAX_STDOUT_SIZE=4KB";
+        await cluster.Run($"mesos execute --name=rotated {Small} --command='seq 3000' > /dev/null");
+        var cut = await cluster.First.Try($"mesos execute --name=flooded {Small} --command='seq 3000000' > /dev/null");
+        var ofCut = await cluster.First.Try("mesos cat flooded > /dev/null");
+
+        Assert.Equal("", await cluster.Run("mesos cat rotated | cmp - <(seq 3000)"));
+        Assert.Equal((1, 1), (cut.Code, ofCut.Code));
+        Assert.Contains("has dropped a part of stdout", cut.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_unit_starts_on_what_root_has_restored_and_an_address_that_was_revoked_since_stays_closed()
     {
         const string Page = "curl -fsS -o /dev/null http://127.0.0.1:8095/";
