@@ -32,7 +32,8 @@ internal static class SystemdCommands
             """;
     }
 
-    // systemd takes the last of a variable's lines. The shell runs echo itself, so no process has the token as an argument.
+    // systemd takes the last of a variable's lines. The file may lack its last newline. The shell runs printf itself, so no process has
+    // the token as an argument.
     private static string Start(string program, string setting) =>
-        $"echo {setting} >> {Settings}/{program} && systemctl enable mesos-{program} && systemctl restart mesos-{program}";
+        $"printf '\\n%s\\n' {setting} >> {Settings}/{program} && systemctl enable mesos-{program} && systemctl restart mesos-{program}";
 }

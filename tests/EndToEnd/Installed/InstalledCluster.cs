@@ -102,7 +102,7 @@ public sealed class InstalledCluster : IAsyncLifetime
             printf '[[registry]]\nlocation = "{First.Address}:5000"\ninsecure = true\n' > /etc/containers/registries.conf
             {install}
             echo PLANTED={SiloMarker} >> /etc/mesos-orleans/silo
-            echo PLANTED={AgentMarker} >> /etc/mesos-orleans/agent
+            printf PLANTED={AgentMarker} >> /etc/mesos-orleans/agent
             """);
     }
 
