@@ -27,6 +27,7 @@ internal static class LoginCommand
     public static async Task<int> Run(string[] args)
     {
         if (!ProgramFlags.Read(Set, args, out var values, out var exitCode)) return exitCode;
+        SecretArguments.ConcealValues([.. values.Positional]);
         if (values.Get(SignOn))
         {
             var link = await SignOnLink.Find(values.Get(Master), CancellationToken.None);

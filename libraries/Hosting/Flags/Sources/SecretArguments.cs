@@ -20,9 +20,12 @@ internal static class SecretArguments
     /// Overwrites the private values with asterisks, in this process's own arguments and in those of a sudo that has started it.
     /// The runtime has its own copy.
     /// </summary>
-    public static void Conceal(IEnumerable<GivenFlag> given)
+    public static void Conceal(IEnumerable<GivenFlag> given) =>
+        ConcealValues([.. given.Where(one => IsPrivate(one.Flag, one.Raw)).SelectMany(one => one.Raw.Split('\0'))]);
+
+    /// <summary>The same for arguments that are no flags.</summary>
+    public static void ConcealValues(List<string> values)
     {
-        var values = given.Where(one => IsPrivate(one.Flag, one.Raw)).SelectMany(one => one.Raw.Split('\0')).ToList();
         if (values.Count == 0 || ArgumentArea.Of(Environment.ProcessId) is not { } own) return;
 
         var arguments = new byte[own.Length];
