@@ -64,13 +64,16 @@ internal sealed class OrphanVolumes(
             var (task, copy) = (record.Task, table.Copies.GetValueOrDefault(record.Task.InstanceId));
             var hasSameId = task.AgentId == agent.Info.Id!.Value.Value;
             var hasSameAddress = (task.Host, record.AgentPort) == (agent.Info.Hostname, agent.Info.Port);
+
+            // Another agent at that address may have another disk. After a restore, nothing else says that the volumes were never made.
+            var isSameMachine = hasSameId || (hasSameAddress && (copy is null || !record.IsRestored));
             if (copy is not null && task.VolumeIds.All(present.Contains))
             {
                 // A person can destroy the mark, to use the volumes after all.
                 var isReplaced = present.Contains(VolumeMarks.IdOf(task.InstanceId, VolumeMarks.Replaced));
                 table.Put(copy, copy.Record with { HasReachedAgent = true, IsSuperseded = isReplaced });
             }
-            else if (!task.VolumeIds.Any(present.Contains) && (hasSameId || hasSameAddress))
+            else if (!task.VolumeIds.Any(present.Contains) && isSameMachine)
             {
                 releases.Add(task, keepsVolumes: true);
                 Forget(task.InstanceId);

@@ -90,6 +90,30 @@ public sealed class ServiceRecoveryTests : IAsyncDisposable
         Assert.Matches("problem: +The restored backup", await _site.Shell($"mesos job status report --master={_site.Cluster.Master}"));
     }
 
+    [Fact]
+    [Trait("Invariant", "11 unknown is not no")]
+    public async Task After_a_restore_a_copy_does_not_start_empty_on_another_agent_at_its_agents_address()
+    {
+        await _site.StartEmpty();
+        var (cluster, port) = (_site.Cluster, $"--port={FreePorts.Next()}");
+        cluster.Agents[0].Signal("USR1");
+        await cluster.Agents[0].Exit();
+        var withData = await cluster.StartAgent(port);
+        await Api.Deploy("PUT apps/db", $"{{{Database}}}", 201);
+        await withData.Kill9();
+        await _tasks.DisposeAsync();
+        await cluster.StartAgent(port);
+
+        await _site.Shell($"mesos backup file --work_dir={cluster.Folder}/silo");
+        await cluster.Silo.Kill9();
+        await _site.Shell($"rm -r {cluster.Folder}/silo; mesos restore file --work_dir={cluster.Folder}/silo");
+        await _site.StartSilo();
+
+        // A later service gets its volume only after the restore's pause.
+        await Api.Deploy("PUT apps/later", $"{{{Database}}}", 201);
+        Assert.Equal(["/later#0"], await Owners());
+    }
+
     public async ValueTask DisposeAsync()
     {
         // The scheduler would replace the copies.
