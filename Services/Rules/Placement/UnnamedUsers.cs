@@ -44,6 +44,12 @@ internal static class UnnamedUsers
         return given with { Task = task };
     }
 
+    /// <summary>Returns why a service cannot go on with the user that it was given, or null.</summary>
+    public static string? Validate(ServiceDefinition filled, ServiceDefinition? stored) =>
+        stored is { Volumes.IsEmpty: false, Task.UsesImageUser: true } && !filled.Task.UsesImageUser
+            ? $"The volumes of {filled.Id} have the files of its image's user. Name that user, or another who may use them."
+            : null;
+
     private static bool HasImage(TaskTemplate task) => TaskBuilder.ImageOf(task) is not null;
 
     private static PodContainer WithNobodyUnlessImage(PodContainer container) =>

@@ -145,7 +145,11 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
             if (edit.Definition is not { Task.User: null } given) return edit;
 
             var mayUseRoot = _access.MayUseRoot(request.Principal, given.Task);
-            return edit with { Definition = UnnamedUsers.Fill(given, stored.GetValueOrDefault(edit.Id)?.Definition, mayUseRoot, beside) };
+            var former = stored.GetValueOrDefault(edit.Id)?.Definition;
+            var filled = UnnamedUsers.Fill(given, former, mayUseRoot, beside);
+            return UnnamedUsers.Validate(filled, former) is { } error
+                ? throw MarathonException.Invalid(("/user", error))
+                : edit with { Definition = filled };
         }
 
         // The holders of volumes follow the work that mounts them, so that work is filled first.

@@ -36,5 +36,18 @@ public sealed class UnnamedUsersTests
         Assert.Equal([null, "nobody"], filled.Pod!.Containers.Select(one => one.Task.User));
     }
 
+    [Fact]
+    public void A_service_that_gives_up_its_image_must_name_a_user_for_its_volumes()
+    {
+        var withImage = UnnamedUsers.Fill(Image, null, mayUseRoot: true);
+        var stored = new ServiceDefinition { Id = "/db", Task = withImage, Volumes = [new() { ContainerPath = "data", Size = 1 }] };
+
+        Assert.Null(Validate(Image));
+        Assert.StartsWith("The volumes of /db", Validate(Command), StringComparison.Ordinal);
+
+        string? Validate(TaskTemplate task) =>
+            UnnamedUsers.Validate(UnnamedUsers.Fill(stored with { Task = task }, stored, mayUseRoot: true, []), stored);
+    }
+
     private static (string?, bool) UserOf(TaskTemplate task) => (task.User, task.UsesImageUser);
 }
