@@ -99,6 +99,10 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
                 if (response.IsSuccessStatusCode) return response;
                 using (response) refusal = await SiloAnswer.Of(response, deadline.Token);
             }
+            catch (HttpRequestException e) when (e.InnerException is CliException untrusted)
+            {
+                throw untrusted;
+            }
             catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
             {
                 throw deadline.IsCancellationRequested
@@ -121,6 +125,7 @@ internal sealed class SiloTransport(MasterLocator locator, TlsIdentity? tls, Cre
     private static HttpClient NewClient(TlsIdentity? tls, TimeSpan connectTimeout)
     {
         var handler = HttpClients.ForCommands(tls?.ToSilo());
+        LoopbackSilos.Guard(handler);
         handler.ConnectTimeout = connectTimeout;
         // An event stream never ends, so an abandoned one is closed and not drained.
         handler.MaxResponseDrainSize = 0;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.Authentication;
 using MesosOrleans.Flags;
 using MesosOrleans.Linux;
@@ -17,9 +16,6 @@ namespace MesosOrleans.Web;
 /// </summary>
 internal sealed partial class OwnerGuard
 {
-    /// <summary>The package runs the silo as this user, and the agent as root.</summary>
-    private const string SiloAccount = "mesos";
-
     private readonly ConditionalWeakTable<Socket, StrongBox<uint?>> _clients = [];
     private readonly LocalUsers _users;
     private readonly string _program;
@@ -54,8 +50,9 @@ internal sealed partial class OwnerGuard
     /// <inheritdoc cref="OfSilo"/>
     public static OwnerGuard OfAgent(FlagValues flags)
     {
-        var trustsSiloAccount = Environment.IsPrivilegedProcess && UserAccountClient.Find(SiloAccount) is not null;
-        return new(flags, "agent", flags.Get(SecurityFlags.AuthenticateHttp), trustsSiloAccount ? [SiloAccount] : []);
+        // The package runs the agent as root, and the silo under an account of its own.
+        string[] alsoTrusted = Environment.IsPrivilegedProcess && LocalUsers.SiloAccount is { } account ? [account] : [];
+        return new(flags, "agent", flags.Get(SecurityFlags.AuthenticateHttp), alsoTrusted);
     }
 
     /// <summary>

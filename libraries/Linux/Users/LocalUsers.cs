@@ -9,6 +9,9 @@ internal sealed class LocalUsers(uint owner, IReadOnlyCollection<uint> others)
 {
     private const uint Root = 0;
 
+    /// <summary>The account under which the package runs the silo, or null on a machine without it.</summary>
+    public static string? SiloAccount => UserAccountClient.Find("mesos")?.Name;
+
     /// <summary>The list of this process.</summary>
     /// <param name="names">Names or user IDs.</param>
     /// <exception cref="FormatException">A name is no user of this machine.</exception>

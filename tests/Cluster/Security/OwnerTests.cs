@@ -119,13 +119,23 @@ public sealed class OwnerTests : IClassFixture<OwnedCluster>
     [Fact]
     public async Task Another_users_command_and_agent_say_why_they_are_refused()
     {
-        await using var command = As(Stranger, "dotnet", TestProgram.PathOf("Cli"), "state", $"--master={_cluster.Master}");
+        await using var command = As(
+            Stranger, "env", $"MESOS_LOCAL_USERS={Owner}", "dotnet", TestProgram.PathOf("Cli"), "state", $"--master={_cluster.Master}");
         var agent = _cluster.Start(Stranger, "AgentHost", $"--master={_cluster.Master}", $"--local_users={Owner}");
 
         Assert.Equal(1, await command.Exit());
         Assert.Contains(Refusal, command.Errors, StringComparison.Ordinal);
         await agent.Says(Refusal);
         await agent.Kill9();
+    }
+
+    [Fact]
+    public async Task A_command_sends_nothing_to_the_silo_of_a_user_whom_it_does_not_trust()
+    {
+        await using var command = As(0, "dotnet", TestProgram.PathOf("Cli"), "service", "list", $"--master={_cluster.Master}");
+
+        Assert.Equal(1, await command.Exit());
+        Assert.Matches($"nothing was sent to .* belongs to user ID {Owner}", command.Errors);
     }
 
     [Fact]
