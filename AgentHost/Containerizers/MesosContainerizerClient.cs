@@ -27,13 +27,13 @@ internal sealed class MesosContainerizerClient(
         if (spec.Command.Length == 0)
             throw new ContainerizerException("the command is empty: set its 'value', or use an image that has an entry point");
         var account = ContainerUserClient.Account(spec.User);
-        if (account is not null) VolumeReach.Demand(spec.PersistentVolumes, account);
         var isolations = ImmutableArray.CreateBuilder<IIsolation>(isolators.All.Length);
         LaunchedTask? task = null;
         try
         {
             foreach (var isolator in isolators.Of(spec)) isolations.Add(isolator.Prepare(spec));
             await Fetch(spec, account, cancel);
+            if (account is not null) VolumeReach.Demand(spec.PersistentVolumes, account);
             var launch = LaunchOf(spec, account, isolations);
             if (spec.Logs is { } logs) launch = WithRotation(launch, logs.For(spec.Environment), spec.RunsGroups);
             if (spec.Checkpoint && slice is not null) launch = launch with { Isolation = slice.AddTo(launch.Isolation) };

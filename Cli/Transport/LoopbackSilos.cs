@@ -32,11 +32,11 @@ internal static class LoopbackSilos
         // The kernel knows no owner if root has mapped the port to a container.
         if (SocketOwners.OfServer((IPEndPoint)socket.LocalEndPoint!, silo) is not { } owner) return null;
 
-        var named = Environment.GetEnvironmentVariable(OwnerFlags.LocalUsers.Variable) ?? "";
-        string?[] usual = [Environment.GetEnvironmentVariable("SUDO_UID"), LocalUsers.SiloAccount];
+        var named = CommentedText.Items(Environment.GetEnvironmentVariable(OwnerFlags.LocalUsers.Variable) ?? "");
+        string[] trusted = [.. named, Environment.GetEnvironmentVariable("SUDO_UID") ?? "", LocalUsers.SiloAccount ?? ""];
         try
         {
-            return LocalUsers.Of([.. CommentedText.Items(named), .. usual.OfType<string>()]).Validate(owner);
+            return LocalUsers.Of(trusted.Where(name => name.Length > 0)).Validate(owner);
         }
         catch (FormatException e)
         {

@@ -52,7 +52,7 @@ internal sealed class PublishRules(ServiceTable table, IStoredRecords stored, IS
         return null;
     }
 
-    /// <summary>A new grant may allow a withdrawn address again. The withdrawn grants are forgotten once no service rests on them.</summary>
+    /// <summary>A new grant may allow a withdrawn address again. Withdrawn grants are forgotten once no service rests on them.</summary>
     private void ReviewWithdrawn()
     {
         foreach (var service in table.Routed) table.Routes.Touch(service.Id);

@@ -105,11 +105,11 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
     [Fact]
     public async Task The_unit_starts_on_what_root_has_restored_and_an_address_that_was_revoked_since_stays_closed()
     {
-        const string Page = "curl -fsS -o /dev/null http://127.0.0.1:8095/";
+        var page = $"curl -fsS -o /dev/null http://{cluster.First.Address}:8095/";
         await cluster.Run("mesos publish allow ads --ports=8095");
         await cluster.Run("mesos service run --name=saved --cpus=0.1 --publish=http://:8095 --health_path=/ "
             + "--command='exec python3 -m http.server $PORT0'", Bob);
-        await cluster.Run($"mesos backup --work_dir={WorkDir} cluster.backup");
+        await cluster.Run($"{page}; mesos backup --work_dir={WorkDir} cluster.backup");
         await cluster.Run("mesos service stop saved; mesos publish revoke ads");
 
         await cluster.Run($"""
@@ -124,9 +124,9 @@ public sealed class InstalledWorkTests(InstalledCluster cluster)
         await Eventually.Holds("the restored service runs", async () =>
             (await cluster.First.Try("mesos service status saved", Bob)).Printed.Contains(" healthy ", StringComparison.Ordinal));
         Assert.Contains("has no grant", (await cluster.First.Try("mesos service scale saved 2", Bob)).Errors, StringComparison.Ordinal);
-        Assert.NotEqual(0, (await cluster.First.Try(Page)).Code);
+        Assert.NotEqual(0, (await cluster.First.Try(page)).Code);
         await cluster.Run("mesos publish allow ads --ports=8095");
-        await Eventually.Holds("the address is served again", async () => (await cluster.First.Try(Page)).Code == 0);
+        await Eventually.Holds("the address is served again", async () => (await cluster.First.Try(page)).Code == 0);
         await cluster.Run("mesos service stop saved", Bob);
     }
 
