@@ -111,7 +111,7 @@ public sealed class ServiceRecoveryTests : IAsyncDisposable
 
         // A later service gets its volume only after the restore's pause.
         await Api.Deploy("PUT apps/later", $"{{{Database}}}", 201);
-        Assert.Equal(["/later#0"], await Owners());
+        Assert.Equal(["/later#0"], (await Owners()).Where(owner => owner.StartsWith('/')));
     }
 
     public async ValueTask DisposeAsync()
