@@ -1,4 +1,5 @@
 using System.Net;
+using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Detection;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Api;
@@ -86,7 +87,16 @@ internal sealed class AgentEnrollment(FlagValues flags, SecurityFolder folder)
     {
         if (!facts.HasKey && File.Exists(folder.Key)) File.Move(folder.Key, folder.Key + ".damaged", overwrite: true);
 
-        Save(await JoinClient.Join(token, folder, Names, CancellationToken.None));
+        Save(await JoinClient.Join(token, folder, Names, folder.IsComplete ? null : FindIdWithTasks(), CancellationToken.None));
+    }
+
+    /// <summary>Returns null if the checkpoints have no task, or the agent is about to end them all.</summary>
+    private string? FindIdWithTasks()
+    {
+        var latest = new DirectoryInfo(new CheckpointLayout(flags.Get(AgentFlags.WorkDir)).LatestSlave);
+        var frameworks = Path.Combine(latest.FullName, "frameworks");
+        var hasTasks = Directory.Exists(frameworks) && Directory.EnumerateDirectories(frameworks).Any();
+        return hasTasks && flags.Get(AgentFlags.Recover) != "cleanup" ? Path.GetFileName(latest.LinkTarget) : null;
     }
 
     private async Task ReplaceCertificate()

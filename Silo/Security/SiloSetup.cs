@@ -43,7 +43,8 @@ internal static class SiloSetup
         if (ValidatePort(flags) is { } problem) throw new JoinException(problem);
         using var work = WorkDirectory.TakePrivate(flags.Get(SiloFlags.WorkDir), SiloFlags.WorkDir.Name);
         var folder = flags.Folder!;
-        var answer = await JoinClient.Join(token, folder, [$"{flags.Get(ProcessFlags.AdvertiseIp) ?? flags.Get(SiloFlags.Ip)}"], cancel);
+        string[] names = [$"{flags.Get(ProcessFlags.AdvertiseIp) ?? flags.Get(SiloFlags.Ip)}"];
+        var answer = await JoinClient.Join(token, folder, names, runningAs: null, cancel);
         if (PrivateFile.ReadOrNull(folder.ClusterKey) is { } text)
         {
             var received = ClusterKeyring.Parse(answer.ClusterKey!)!;

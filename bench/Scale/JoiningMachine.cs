@@ -14,7 +14,7 @@ internal sealed class JoiningMachine(string root, int number, JoinToken token) :
     private JoinAnswer? _joined;
     private AgentLink? _link;
 
-    public async Task Join(CancellationToken cancel) => _joined = await JoinClient.Join(token, _folder, _names, cancel);
+    public async Task Join(CancellationToken cancel) => _joined = await JoinClient.Join(token, _folder, _names, null, cancel);
 
     public async Task Connect(CancellationToken cancel)
     {

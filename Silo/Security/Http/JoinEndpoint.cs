@@ -19,7 +19,7 @@ namespace MesosOrleans.Silo.Security.Http;
 /// </summary>
 internal sealed partial class JoinEndpoint(
     SiloIdentity identity, AccessStore store, FlagValues flags, AuditLog audit, SecurityInstruments instruments, TimeProvider time,
-    ILogger<JoinEndpoint> log)
+    IGrainFactory grains, ILogger<JoinEndpoint> log)
 {
     private const double MaxCheckSeconds = 60, ChecksPerLifetime = 10;
 
@@ -97,6 +97,8 @@ internal sealed partial class JoinEndpoint(
 
     private async Task<JoinAnswer> Agent(AccessView view, JoinAttempt attempt, JoinRequest request, PublicKey key, NodeRecordCache cache)
     {
+        if (request.RunningAs is { } agent) await DemandOwnAgent(agent);
+
         var id = attempt.Node;
         var now = time.GetUtcNow();
         var token = attempt.IsRenewal ? null : attempt.Login.Principal;
@@ -123,6 +125,15 @@ internal sealed partial class JoinEndpoint(
         // A change of the key waits until the agent has shown its new secret.
         var pause = attempt.ShowsFormerSecret ? 1 : Math.Min(MaxCheckSeconds, identity.Lifetime.TotalSeconds / ChecksPerLifetime);
         return new(view.Trust, certificate, login, pause, IsEphemeral: node.RetireAfter is null ? null : true);
+    }
+
+    /// <summary>This cluster's scheduler would take another cluster's tasks for strays, and kill them.</summary>
+    private async Task DemandOwnAgent(string agent)
+    {
+        if ((await grains.Registrar().FindUnknown([new(agent)])).IsEmpty) return;
+
+        throw new ApiException(409, "this agent has tasks of another cluster, which joining would end. To keep them, start it without "
+            + "the token, or give the new agent its own --work_dir. To end them, start it once with --recover=cleanup");
     }
 
     /// <summary>A write never rests on the cached record.</summary>

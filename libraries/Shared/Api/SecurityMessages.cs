@@ -8,7 +8,11 @@ internal sealed record TrustAnswer([property: JsonRequired] string Authorities, 
 
 /// <summary>Joins with a token, or renews with the agent's own login. The request only proves that the sender has the key.</summary>
 internal sealed record JoinRequest(
-    string Kind, Credential Login, string SigningRequest, string[] Names, string? Certificate = null, string[]? Trusts = null);
+    string Kind, Credential Login, string SigningRequest, string[] Names, string? Certificate = null, string[]? Trusts = null)
+{
+    /// <summary>At an agent's first join: the ID under which it has tasks already, or null.</summary>
+    public string? RunningAs { get; init; }
+}
 
 /// <summary>
 /// An agent gets a certificate and a login. A silo gets the cluster's key, access records and shared flags. Both get

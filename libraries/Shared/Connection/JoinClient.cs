@@ -50,9 +50,10 @@ internal static class JoinClient
     }
 
     /// <summary>Waits until a silo answers, and says so once.</summary>
-    public static async Task<JoinAnswer> Join(JoinToken token, SecurityFolder folder, string[] names, CancellationToken cancel)
+    public static async Task<JoinAnswer> Join(
+        JoinToken token, SecurityFolder folder, string[] names, string? runningAs, CancellationToken cancel)
     {
-        var request = new JoinRequest(token.Kind, token.Credential, SigningRequest(folder), names);
+        var request = new JoinRequest(token.Kind, token.Credential, SigningRequest(folder), names) { RunningAs = runningAs };
         for (var isFirst = true; ; isFirst = false)
         {
             try

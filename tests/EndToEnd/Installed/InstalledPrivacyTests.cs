@@ -64,12 +64,13 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
     }
 
     [Fact]
-    public async Task The_packages_silo_without_init_serves_only_root_and_its_agent_and_init_does_not_replace_it()
+    public async Task The_packages_silo_without_init_serves_only_root_and_its_agent_and_a_new_cluster_ends_none_of_its_work()
     {
         var machine = cluster.Machines[1];
         await machine.Run("""
             systemctl start mesos-silo
-            systemd-run --unit=open-agent --service-type=notify mesos agent --master=127.0.0.1:5050 --port=5351 --work_dir=/var/lib/open
+            systemd-run --unit=open-agent --service-type=notify -p KillMode=process \
+                mesos agent --master=127.0.0.1:5050 --port=5351 --work_dir=/var/lib/open
             """);
         const string Job = "mesos job run --master=127.0.0.1:5050 --name=open --cpus=0.1 --command='id -un'";
 
@@ -77,7 +78,10 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
         var agentsState = await machine.Run("curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:5351/state", Visitor);
         var ofRoot = await machine.Run($"{Job} > /dev/null; mesos job logs --master=127.0.0.1:5050 open");
         var init = await machine.Try($"mesos init --ip={machine.Address} --work_dir={WorkDir}");
+        await machine.Run("mesos service run --master=127.0.0.1:5050 --name=kept --cpus=0.1 --command='exec sleep 4321'");
         await machine.Run("systemctl stop open-agent mesos-silo");
+        var join = await machine.Try($"mesos agent --join={cluster.Token} --port=5351 --work_dir=/var/lib/open");
+        await machine.Run("pkill --exact --full 'sleep 4321'");
 
         Assert.Equal(1, refused.Code);
         Assert.Contains("serves only its owner", refused.Errors, StringComparison.Ordinal);
@@ -85,6 +89,7 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
         Assert.Equal("nobody", ofRoot);
         Assert.Contains("has a cluster in /var/lib/mesos-silo", init.Errors, StringComparison.Ordinal);
         Assert.Equal("", await machine.Run($"ls {WorkDir}"));
+        Assert.Contains("has tasks of another cluster", join.Errors, StringComparison.Ordinal);
     }
 
     /// <summary>Prints each place with a marker. The patterns have brackets, so that the script does not find itself.</summary>
