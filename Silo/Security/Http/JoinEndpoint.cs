@@ -97,8 +97,7 @@ internal sealed partial class JoinEndpoint(
 
     private async Task<JoinAnswer> Agent(AccessView view, JoinAttempt attempt, JoinRequest request, PublicKey key, NodeRecordCache cache)
     {
-        if (request.RunningAs is { } agent) await DemandOwnAgent(agent);
-
+        await DemandOwnAgent(request.RunningAs);
         var id = attempt.Node;
         var now = time.GetUtcNow();
         var token = attempt.IsRenewal ? null : attempt.Login.Principal;
@@ -128,9 +127,9 @@ internal sealed partial class JoinEndpoint(
     }
 
     /// <summary>This cluster's scheduler would take another cluster's tasks for strays, and kill them.</summary>
-    private async Task DemandOwnAgent(string agent)
+    private async Task DemandOwnAgent(string? agent)
     {
-        if ((await grains.Registrar().FindUnknown([new(agent)])).IsEmpty) return;
+        if (agent is null || (await grains.Registrar().FindUnknown([new(agent)])).IsEmpty) return;
 
         throw new ApiException(409, "this agent has tasks of another cluster, which joining would end. To keep them, start it without "
             + "the token, or give the new agent its own --work_dir. To end them, start it once with --recover=cleanup");
