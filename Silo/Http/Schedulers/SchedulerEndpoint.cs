@@ -58,7 +58,7 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
             return;
         }
 
-        var said = SchedulerCalls.InfoOf(subscribe);
+        var said = InfoOf(http, subscribe);
         if ((said.Id ?? await Draw(http, format)) is not { } id)
             return;
 
@@ -196,9 +196,17 @@ internal sealed partial class SchedulerEndpoint(IGrainFactory grains, SiloFacts 
         return receipt;
     }
 
+    /// <summary>A driver fills in its process's user. Over HTTP, an empty user would stay and mean the agent's, who is root.</summary>
+    private static FrameworkInfo InfoOf(HttpContext http, SubscribeMessage subscribe)
+    {
+        var info = SchedulerCalls.InfoOf(subscribe);
+        var defaultUser = http.RequestServices.GetRequiredService<MasterSettings>().DefaultUser;
+        return info.User.Length > 0 ? info : info with { User = defaultUser ?? MesosOrleans.Services.UnnamedUsers.Nobody };
+    }
+
     private async Task<Receipt> Update(HttpContext http, SubscribeMessage update, FrameworkId framework, Epoch session, SchedulerStream? own)
     {
-        var answer = await grains.Framework(framework).Update(session, SchedulerCalls.InfoOf(update));
+        var answer = await grains.Framework(framework).Update(session, InfoOf(http, update));
         if (answer.Error is { } error)
             await ApiCall.Refuse(http, StatusCodes.Status400BadRequest, error);
         return answer.Error is not null ? Receipt.Taken

@@ -77,6 +77,14 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
         var refused = await machine.Try(Job, Visitor);
         var agentsState = await machine.Run("curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:5351/state", Visitor);
         var ofRoot = await machine.Run($"{Job} > /dev/null; mesos job logs --master=127.0.0.1:5050 open");
+        var framework = await machine.Run("""
+            curl -sN -H 'Content-Type: application/json' http://127.0.0.1:5050/api/v1/scheduler > events \
+                -d '{"type": "SUBSCRIBE", "subscribe": {"framework_info": {"user": "", "name": "unnamed"}}}' &
+            until grep -qs SUBSCRIBED events; do kill -0 $!; sleep 0.1; done
+            until curl -s http://127.0.0.1:5050/master/state > state.json && grep -q unnamed state.json; do sleep 0.1; done
+            kill $!
+            python3 -c 'import json; print(*[f["user"] for f in json.load(open("state.json"))["frameworks"] if f["name"] == "unnamed"])'
+            """);
         var init = await machine.Try($"mesos init --ip={machine.Address} --work_dir={WorkDir}");
         await machine.Run("mesos service run --master=127.0.0.1:5050 --name=kept --cpus=0.1 --command='exec sleep 4321'");
         await machine.Run("systemctl stop open-agent mesos-silo");
@@ -86,7 +94,7 @@ public sealed class InstalledPrivacyTests(InstalledCluster cluster)
         Assert.Equal(1, refused.Code);
         Assert.Contains("serves only its owner", refused.Errors, StringComparison.Ordinal);
         Assert.Equal("403", agentsState);
-        Assert.Equal("nobody", ofRoot);
+        Assert.Equal(("nobody", "nobody"), (ofRoot, framework));
         Assert.Contains("has a cluster in /var/lib/mesos-silo", init.Errors, StringComparison.Ordinal);
         Assert.Equal("", await machine.Run($"ls {WorkDir}"));
         Assert.Contains("has tasks of another cluster", join.Errors, StringComparison.Ordinal);
