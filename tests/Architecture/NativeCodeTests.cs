@@ -29,9 +29,14 @@ public sealed class NativeCodeTests
     [InlineData(@"partial int statx\(|EntryPoint = ""statx""", "Files/FileStatusStore.cs")]
     [InlineData(@"partial int u?mount2?\(|EntryPoint = ""u?mount2?""", "Files/MountCalls.cs")]
     [InlineData(@"posix_spawnp?\(", "Processes/ProcessSpawner.cs")]
-    [InlineData(@"[""}]/stat""", "Processes/ProcessStatStore.cs")]
     public void A_call_with_a_layout_or_a_protocol_has_one_home(string pattern, string home) =>
         Assert.Equal([Library + home], FilesWith(pattern));
+
+    /// <summary>The flags are part of the SDK's package, which does not include the library.</summary>
+    [Fact]
+    public void Only_the_library_and_the_flags_read_the_stat_of_a_process() => Assert.Equal(
+        ["libraries/Hosting/Flags/Sources/ArgumentArea.cs", Library + "Processes/ProcessStatStore.cs"],
+        FilesWith(@"[""}]/stat""").Order(StringComparer.Ordinal));
 
     [Fact]
     public void Only_two_files_of_the_agent_and_the_libraries_start_a_process_through_the_runtime()
