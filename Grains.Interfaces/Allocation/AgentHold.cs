@@ -26,7 +26,7 @@ internal sealed record AgentHold
     [Id(3)]
     public int Priority { get; init; }
 
-    /// <summary>What one task needs, without roles.</summary>
+    /// <summary>What one task needs, without roles. It is empty while the work waits for its quota.</summary>
     [Id(4)]
     public Resources PerTask { get; init; }
 

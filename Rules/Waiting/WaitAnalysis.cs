@@ -117,15 +117,15 @@ internal sealed class WaitAnalysis
         yield return _demand.ShortagesIn(agent, free).Select(lack => Obstacle.Has("used", lack.Name, $"{lack.Text} free"));
         if (!IsOffered(free)) yield return [TooSmallToOffer];
 
+        var allowed = WithinQuota(free, _quotaWithoutOffers);
+        yield return _demand.ShortagesIn(agent, allowed).Select(lack => OverQuota(lack.Text));
+        if (!IsOffered(allowed)) yield return [OverQuota("too little for an offer")];
+
         var held = _supply.Orders.Holds.GetValueOrDefault(agent.Info.Id!.Value.Value);
         if (!held.IsEmpty && !Suffices(agent, free - free.Intersect(held)))
         {
             yield return [Obstacle.Is("hold", "", "held for waiting work, as 'mesos queue' shows")];
         }
-
-        var allowed = WithinQuota(free, _quotaWithoutOffers);
-        yield return _demand.ShortagesIn(agent, allowed).Select(lack => OverQuota(lack.Text));
-        if (!IsOffered(allowed)) yield return [OverQuota("too little for an offer")];
 
         var offers = agent.OfferedShares.Where(offer => IsForeign(offer) && !offer.Resources.Intersect(free).IsEmpty).ToList();
         var rest = offers.Aggregate(free, (left, offer) => left - offer.Resources.NonShared).Allocatable;

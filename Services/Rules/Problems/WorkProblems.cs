@@ -79,7 +79,7 @@ internal sealed class WorkProblems(ProblemFacts facts)
         var isLooping = wanted > 0 && service is { Crashes: [var first, _, var last], LastFailure.Task: var crashed }
             && IsCurrent(service, crashed)
             && last - first < LoopWindow && (service.Queue?.DelayedUntil is not null || facts.Now - last < last - first + (2 * StartTime));
-        var isShort = ready.Count < wanted || (wanted == 0 && service.Definition.Instances > 0);
+        var isShort = ready.Count < wanted || (wanted == 0 && updated == 0 && service.Definition.Instances > 0);
         var isOutdated = updated < wanted && service.HoldReason != Recovery.SurveyReason;
         var evidence = isShort || isLooping || isOutdated ? EvidenceOf(service) : null;
         return service switch

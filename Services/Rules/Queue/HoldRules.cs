@@ -1,5 +1,6 @@
 using MesosOrleans.Allocation;
 using MesosOrleans.Slaves;
+using MesosOrleans.Values;
 
 namespace MesosOrleans.Services;
 
@@ -99,13 +100,16 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         var onAgent = needs.NeedsOn(plan.AgentId, isConnected: true);
         var newVolumes = onAgent.CreatesVolumes ? onAgent.Volumes.Where(one => one.Type == PersistentVolumeType.Root) : [];
         var withVolumes = task with { Disk = task.Disk + newVolumes.Sum(volume => volume.Size) };
+
+        // While its quota is in the way the work could not use the room, so only that quota is kept for it.
+        var waitsForQuota = plan is { Wait: not null, LimitedRole: not null };
         return new()
         {
             Work = work.Key,
             Role = task.Role,
             Host = plan.Agent.Info.Hostname,
             Priority = work.Priority,
-            PerTask = TaskAmounts.Of(withVolumes, task.Ports.Select(port => port.HostPort)),
+            PerTask = waitsForQuota ? Resources.Empty : TaskAmounts.Of(withVolumes, task.Ports.Select(port => port.HostPort)),
             Tasks = plan.Tasks,
             WaitingSince = waitingSince,
             ExpectedAt = plan.Wait?.ExpectedAt,
@@ -149,6 +153,7 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         if (hold.Record.ExpectedAt is { } expected) Prolong(hold, expected + Slack);
 
         hold.Awaited = awaited;
+        hold.LacksGrant = plan.Wait?.Awaited.Exists(one => one.NeedsGrant) == true;
     }
 
     private static void Prolong(HoldState hold, DateTimeOffset until) => hold.ExpiresAt = hold.ExpiresAt > until ? hold.ExpiresAt : until;

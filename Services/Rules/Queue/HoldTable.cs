@@ -22,6 +22,9 @@ internal sealed class HoldState(string agentId, AgentHold record, DateTimeOffset
     /// <summary>How many tasks must end by themselves first.</summary>
     public int Awaited { get; set; }
 
+    /// <summary>One of those would be a victim if the work's role might preempt other teams.</summary>
+    public bool LacksGrant { get; set; }
+
     /// <summary>The victims that were killed, until a survey no longer shows them.</summary>
     public HashSet<string> Dying { get; } = [];
 }

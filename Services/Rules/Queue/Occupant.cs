@@ -18,6 +18,9 @@ internal sealed record Occupant(string TaskId, Resources Resources, DateTimeOffs
 
     public bool IsPreemptible { get; init; }
 
+    /// <summary>It is lower and preemptible, but another team's.</summary>
+    public bool NeedsGrant { get; init; }
+
     /// <summary>It is being stopped, so its room comes without a further victim.</summary>
     public bool IsLeaving { get; init; }
 

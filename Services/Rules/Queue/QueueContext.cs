@@ -35,13 +35,12 @@ internal sealed class QueueContext(SchedulerState state, DemandTable demands, Jo
         || volumes.Tasks.Any(helper => helper.Task == task);
 
     /// <summary>The one place that decides who may be whose victim. Budgets and quota then limit how many.</summary>
-    public bool MayPreempt(QueuedWork work, Occupant occupant)
-    {
-        if (_table.Now < work.PreemptsFrom || !occupant.IsPreemptible || occupant.Priority >= work.Priority) return false;
+    public bool MayPreempt(QueuedWork work, Occupant occupant) =>
+        _table.Now >= work.PreemptsFrom && GivesWay(occupant, work) && !NeedsGrant(work, occupant);
 
-        // Invariant 12: without an operator's grant, nobody gains a way to stop work that they could not stop anyway.
-        return CouldStop(work.Work, occupant.Work!) || state.Grants.PreemptsOtherTeams(work.Work.Task.Role);
-    }
+    /// <summary>Invariant 12: without an operator's grant, nobody gains a way to stop work that they could not stop anyway.</summary>
+    public bool NeedsGrant(QueuedWork work, Occupant occupant) =>
+        GivesWay(occupant, work) && !CouldStop(work.Work, occupant.Work!) && !state.Grants.PreemptsOtherTeams(work.Work.Task.Role);
 
     public void Preempt(Occupant victim, QueuedWork work)
     {
@@ -66,6 +65,8 @@ internal sealed class QueueContext(SchedulerState state, DemandTable demands, Jo
     }
 
     public bool Shows(string? principal, QueuedWork work) => _access.Shows(principal, work.Work.Task);
+
+    private static bool GivesWay(Occupant occupant, QueuedWork work) => occupant.IsPreemptible && occupant.Priority < work.Priority;
 
     /// <summary>An operator who pauses or scales a team's work becomes its author, but must lend the team no rights.</summary>
     private bool CouldStop(Work work, Work victim)

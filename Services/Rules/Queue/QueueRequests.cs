@@ -78,7 +78,10 @@ internal sealed class QueueRequests(SchedulerState state, DemandTable demands, H
         if (first.Awaited == 0) return $"it holds room on {hosts}, so an offer should follow";
 
         var until = first.Record.ExpectedAt is { } expected ? $", by {expected:u} at the latest" : "";
-        return $"it holds room on {hosts}, and waits for {Tasks(first.Awaited)} there to end{until}";
+        if (first.Record.PerTask.IsEmpty) return $"it waits for its role's quota, which {Tasks(first.Awaited)} on {hosts} will free{until}";
+
+        var grant = first.LacksGrant ? "; to preempt another team, its role needs 'mesos queue allow ROLE --preempt_other_teams'" : "";
+        return $"it holds room on {hosts}, and waits for {Tasks(first.Awaited)} there to end{until}{grant}";
 
         static string Tasks(int count) => count == 1 ? "1 task" : $"{count} tasks";
     }
@@ -107,6 +110,7 @@ internal sealed class QueueRequests(SchedulerState state, DemandTable demands, H
 
         static int WaitingTasks(JobRun run) => run switch
         {
+            { IsRestored: true } or { State: JobRunState.Stopping } => 0,
             { Array: { Total: > 0 } counts } => counts.Waiting,
             { State: JobRunState.Waiting } => 1,
             _ => 0,

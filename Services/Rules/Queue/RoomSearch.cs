@@ -119,6 +119,7 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
     private Occupant AsSeenBy(QueuedWork work, Occupant occupant) => occupant with
     {
         IsPreemptible = context.MayPreempt(work, occupant),
+        NeedsGrant = context.NeedsGrant(work, occupant),
 
         // Work that waits only for its own tasks does not starve.
         IsFinite = occupant.IsFinite && occupant.Key != work.Key,

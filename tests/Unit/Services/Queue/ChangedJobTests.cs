@@ -33,6 +33,17 @@ public sealed class ChangedJobTests
         Assert.Null(_world.Job("child").Failure);
     }
 
+    [Fact]
+    public void The_queue_does_not_list_the_indices_that_a_restore_keeps_from_starting()
+    {
+        _world.Run("sweep", "'array': '1-9'");
+
+        _world.Backup()();
+
+        Assert.Equal("Running", _world.Runs("sweep"));
+        Assert.Empty(_world.Cluster.Machine.QueueRequests.Read(null).Entries);
+    }
+
     [Theory, InlineData(60, "Succeeded"), InlineData(700, "Failed")]
     public void A_restore_keeps_a_retry_only_if_it_has_not_been_due(int secondsSinceBackup, string outcome)
     {

@@ -40,6 +40,37 @@ public sealed class HoldTests
         Assert.Equal("small#1.4 small#1.5 small#1.6", world.Running);
     }
 
+    [Fact]
+    public void Work_that_waits_for_its_quota_keeps_that_from_its_role_and_no_room_from_others()
+    {
+        var world = new QueueWorld(5);
+        world.Cluster.Quotas["lab"] = new() { Limits = [new("cpus", 4)] };
+        world.Run("first", "'role': 'lab', 'cpus': 3");
+        world.Run("large", "'role': 'lab', 'cpus': 2");
+        world.Pass(10);
+        Assert.StartsWith("it waits for its role's quota", HoldReasonOf(world, "large"), StringComparison.Ordinal);
+
+        world.Run("small", "'role': 'lab'");
+        world.Run("other", "'role': 'shop'");
+        world.Pass(10);
+        Assert.Equal("first#1 other#1", world.Running);
+
+        world.End("first#1");
+        world.Pass(10);
+        Assert.Equal("large#1 other#1 small#1", world.Running);
+    }
+
+    [Fact]
+    public void A_hold_behind_another_teams_preemptible_task_names_the_grant()
+    {
+        var world = new QueueWorld(1);
+        world.Run("spare", "'role': 'ada', 'priority': -10, 'preemptible': true", "ada");
+        world.Run("urgent", "'role': 'bob'", "bob");
+        world.Pass(10);
+
+        Assert.Contains("--preempt_other_teams", HoldReasonOf(world, "urgent"), StringComparison.Ordinal);
+    }
+
     [Theory, InlineData("ada"), InlineData("cy")]
     public void Small_tasks_of_any_role_do_not_starve_a_backup(string role)
     {
@@ -187,4 +218,7 @@ public sealed class HoldTests
             world.Cluster.Machine.QueueRequests.Read(null).Entries.Single(one => one.Name == "large").HoldReason, StringComparison.Ordinal);
         return world;
     }
+
+    private static string? HoldReasonOf(QueueWorld world, string name) =>
+        world.Cluster.Machine.QueueRequests.Read(null).Entries.Single(entry => entry.Name == name).HoldReason;
 }
