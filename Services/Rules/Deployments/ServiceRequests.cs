@@ -139,12 +139,16 @@ internal sealed class ServiceRequests(
         ];
         if (plan.Edits.Select(DefinitionSizes.Validate).FirstOrDefault(no => no is not null) is { } tooLarge) return tooLarge;
 
-        // A restart or a rollback repeats a stored version. A team whose share is full needs both to repair a service.
-        var novel = configured.Where(edit => !Stored(edit.Id).Any(version => DefinitionComparer.HasSameConfig(version, edit.After!)));
-        var bytes = novel.Sum(edit => DefinitionSizes.Of(edit.After!)) + plan.ChangedGroups.Sum(GrowthOf);
+        var groupBytes = plan.ChangedGroups.Sum(GrowthOf);
+        var bytes = configured.Sum(edit => DefinitionSizes.Of(edit.After!)) + groupBytes;
+        var isRepair = groupBytes <= 0 && configured.All(edit => Repairs(edit.After!));
         var full = table.Capacity.Refusal(plan.Change.Principal, holdings)
-            ?? table.Capacity.Refusal(plan.Change.Principal, SharedPool.ServiceBytes, bytes);
+            ?? table.Capacity.Refusal(plan.Change.Principal, SharedPool.ServiceBytes, bytes, isRepair);
         return full is null ? null : Refusals.Of(ServiceRefusal.Full, full);
+
+        // A rollback may go to any stored version, so all of them count.
+        bool Repairs(ServiceDefinition next) =>
+            Stored(next.Id).Any(version => DefinitionSizes.Of(next) <= DefinitionSizes.Of(version) + SharedCapacity.MaxRepairBytes);
 
         long GrowthOf(ServiceGroup group) =>
             StoredSizes.Of(group) - (table.Draft.Groups.TryGetValue(group.Id, out var former) ? StoredSizes.Of(former) : 0);

@@ -11,7 +11,8 @@ internal sealed class RunStorage(SharedCapacity capacity)
     {
         var holdings = changes.Select(change => (Holding.KeyOfJob(change.Next.Id), Holding.Of(change.Next))).ToList();
         var growth = changes.Sum(change => BytesOf(change.Next) - FreedBy(change.Former, principal));
-        return capacity.Refusal(principal, holdings) ?? capacity.Refusal(principal, SharedPool.JobBytes, growth);
+        var isRepair = changes.All(change => Repairs(change.Former, change.Next));
+        return capacity.Refusal(principal, holdings) ?? capacity.Refusal(principal, SharedPool.JobBytes, growth, isRepair);
     }
 
     /// <summary>Why the job may not have this run, which is among its active ones, or null.</summary>
@@ -31,6 +32,9 @@ internal sealed class RunStorage(SharedCapacity capacity)
     }
 
     private static long BytesOf(JobDefinition job) => DefinitionSizes.Of(job) + StoredSizes.Fixed;
+
+    private static bool Repairs(Job? former, JobDefinition next) =>
+        former is not null && BytesOf(next) <= BytesOf(former.Definition) + SharedCapacity.MaxRepairBytes;
 
     /// <summary>An array keeps the definition with which it began.</summary>
     private static long FreedBy(Job? former, string? principal)

@@ -22,6 +22,9 @@ internal sealed record SharedPool(string Name, long Capacity, string Unit)
 
     /// <summary>The share of a principal that is alone.</summary>
     public long LargestShare => Capacity / 2;
+
+    /// <summary>Leaves room for the new versions of repaired work, until the old ones give way.</summary>
+    public long RepairLimit => LargestShare + (Capacity / 16);
 }
 
 /// <summary>One principal's part of a pool. A request without a login has the empty principal.</summary>
@@ -37,6 +40,9 @@ internal readonly record struct ShareKey(string Principal, SharedPool Pool)
 /// </summary>
 internal sealed class SharedCapacity
 {
+    /// <summary>A change that adds no more than this to a definition is a repair.</summary>
+    public const long MaxRepairBytes = 4 << 10;
+
     private readonly Dictionary<string, Holding[]> _holdings = [];
     private readonly Dictionary<ShareKey, long> _held = [];
     private readonly HashSet<ShareKey> _grown = [];
@@ -138,15 +144,18 @@ internal sealed class SharedCapacity
         return null;
     }
 
-    /// <summary>Why the principal may not hold this much more, or null.</summary>
-    public string? Refusal(string? principal, SharedPool pool, long growth)
+    /// <summary>
+    /// Why the principal may not hold this much more, or null. Others can shrink a share that is full, so a repair of stored work has a
+    /// limit that does not depend on them.
+    /// </summary>
+    public string? Refusal(string? principal, SharedPool pool, long growth, bool isRepair = false)
     {
         var share = new ShareKey(principal ?? "", pool);
         if (growth <= 0 || HeldIn(share) + growth <= LimitOf(share)) return null;
 
         CountEnded?.Invoke();
         var wanted = HeldIn(share) - EndedIn(share) + growth;
-        if (wanted <= LimitOf(share)) return null;
+        if (wanted <= (isRepair ? pool.RepairLimit : LimitOf(share))) return null;
 
         return $"Principal {principal ?? "(nobody)"} would hold {wanted} {pool.Unit}, but its share is {LimitOf(share)}. "
             + "Stop or remove work that it no longer needs, or wait until some has ended.";

@@ -116,16 +116,30 @@ public sealed class RunStorageTests
     }
 
     [Fact]
-    public void A_service_in_a_full_share_can_be_restarted()
+    public void Work_in_an_overfull_share_can_be_repaired_but_not_enlarged()
+    {
+        var larger = $"{Large}, 'labels': {{'L': '{new string('x', 50_000)}'}}";
+        _world.Deploy("web", $"'instances': 0, {Large}");
+        _world.Put("report", Large);
+        foreach (var pool in new[] { SharedPool.ServiceBytes, SharedPool.JobBytes })
+        {
+            LeaveRoom(0, pool);
+            _world.Capacity.Add("eve", pool, 12 << 20);
+        }
+
+        Assert.Equal(ServiceRefusal.Full, _world.Deploy("web", $"'instances': 0, {larger}").Refusal);
+        Assert.Equal(ServiceRefusal.Full, _world.TryPut("report", larger).Refusal);
+        Assert.Null(_world.Deploy("web", $"'instances': 0, 'mem': 64, {Large}").Refusal);
+        Assert.Null(_world.TryPut("report", $"'cron': '0 0 1 11 *', {Large}").Refusal);
+    }
+
+    [Fact]
+    public void Repairs_have_a_limit_too()
     {
         _world.Deploy("web", $"'instances': 0, {Large}");
-        LeaveRoom(0, SharedPool.ServiceBytes);
+        _world.Capacity.Add(null, SharedPool.ServiceBytes, SharedPool.ServiceBytes.RepairLimit);
+
         Assert.Equal(ServiceRefusal.Full, _world.Deploy("web", $"'instances': 0, 'mem': 64, {Large}").Refusal);
-
-        var current = _world.Cluster.Machine.State.Services.Find("/web")!.Definition;
-        var restart = new ServiceEdit { Id = "/web", Definition = current, ExpectedVersion = current.Version, Restart = true };
-
-        Assert.Null(_world.Cluster.Ask((machine, _) => machine.Services.Requests.Change(new() { Edits = [restart] })).Refusal);
     }
 
     [Fact]
