@@ -156,7 +156,8 @@ internal static class RunOutputs
         var task = new TaskId(index.TaskId ?? "");
         var code = TaskEnd.CodeOf(new() { TaskId = task, State = state, Message = index.Message });
         SlaveId? agent = index.AgentId is null ? null : new SlaveId(index.AgentId);
-        return new(new(index.Index, index.Line ?? command), task, state, code, index.Seconds, agent, index.Attempts, index.Message)
+        var text = index.Line ?? (index.HadOtherCmd ? "(the command before the retry)" : command);
+        return new(new(index.Index, text), task, state, code, index.Seconds, agent, index.Attempts, index.Message)
         {
             Framework = new FrameworkId(index.FrameworkId ?? ""),
         };

@@ -68,7 +68,7 @@ internal static class RunJson
         var run = view.Run;
         return new(
             run.Index!.Value, Lower(run.State), run.Attempts, view.Seconds, run.TaskId, run.AgentId, run.Host, run.FrameworkId, run.Message,
-            run.OutcomeUnknown, view.Line);
+            run.OutcomeUnknown, view.Line, view.HadOtherCmd);
     }
 
     private static JobLine ReadLine(JsonFields line)

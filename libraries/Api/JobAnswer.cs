@@ -54,7 +54,7 @@ internal sealed record ParentAnswer(string JobId, long? RunId, string? Outcome);
 
 internal sealed record IndexAnswer(
     int Index, [property: JsonRequired] string State, int Attempts, double? Seconds, string? TaskId, string? AgentId, string? Host,
-    string? FrameworkId, string? Message, bool OutcomeUnknown, string? Line);
+    string? FrameworkId, string? Message, bool OutcomeUnknown, string? Line, bool HadOtherCmd = false);
 
 /// <summary><c>Next</c> is the <c>from</c> of the next page, or null after the last. <c>Cmd</c> is the command of this run.</summary>
 internal sealed record IndexList([property: JsonRequired] IndexAnswer[] Indices, int? Next, string? Cmd = null);

@@ -44,6 +44,10 @@ internal sealed record ArrayRecord(
     /// <summary>How many indices were left without an outcome when the run ended. They hold no room until a retry.</summary>
     [Id(6)]
     public int Released { get; init; }
+
+    /// <summary>The outcomes of rounds before this one are of another command.</summary>
+    [Id(7)]
+    public int CmdSinceRound { get; init; }
 }
 
 /// <summary>How the last attempt of one index ended.</summary>
@@ -105,7 +109,12 @@ internal sealed record IndexQuery(
 
 /// <summary>Each index as a run of its own, with its line if the job has lines.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.IndexView")]
-internal sealed record IndexView([property: Id(0)] JobRun Run, [property: Id(1)] double? Seconds, [property: Id(2)] string? Line);
+internal sealed record IndexView([property: Id(0)] JobRun Run, [property: Id(1)] double? Seconds, [property: Id(2)] string? Line)
+{
+    /// <summary>The index had ended before a retry changed the run's command.</summary>
+    [Id(3)]
+    public bool HadOtherCmd { get; init; }
+}
 
 /// <summary><c>Next</c> is where the next page begins, or null after the last. <c>Cmd</c> is the command of this run.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.IndexPage")]

@@ -266,7 +266,10 @@ internal sealed class ArrayBook
         Open.Index(array);
         if (parent.EndedAt is null && parent.Round != array.Record.Round)
         {
-            Put(array, array.Record with { Task = job.Definition.Task, Round = parent.Round, Released = 0 }, turn);
+            var record = array.Record with { Task = job.Definition.Task, Round = parent.Round, Released = 0 };
+            if (record.Task.Cmd != array.Record.Task.Cmd) record = record with { CmdSinceRound = parent.Round };
+
+            Put(array, record, turn);
         }
 
         Resize(array, turn);

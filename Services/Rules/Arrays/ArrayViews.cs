@@ -72,6 +72,6 @@ internal static class ArrayViews
             Message = outcome.Message,
             OutcomeUnknown = outcome.IsUnknown,
         };
-        return new(run, Math.Round(outcome.Seconds, 3), null);
+        return new(run, Math.Round(outcome.Seconds, 3), null) { HadOtherCmd = outcome.Round < array.Record.CmdSinceRound };
     }
 }

@@ -21,6 +21,24 @@ public sealed class ChangedJobTests
     }
 
     [Fact]
+    public void An_index_that_ended_before_a_retry_with_another_command_says_so()
+    {
+        _world.Run("sweep", "'array': '1-2'");
+        _world.End("sweep#1.1");
+        _world.Fail("sweep#1.2");
+        var job = QueueWorld.Define("sweep", "'array': '1-2'");
+        _world.Do(new(JobAction.Put, "sweep") { Definition = job with { Task = job.Task with { Cmd = "other" } } });
+
+        _world.Act(JobAction.RetryRun, "sweep");
+        _world.FinishAll();
+        _world.FailOver();
+
+        var page = _world.Cluster.Machine.Jobs.ReadIndices(new("sweep", 1, 0, 2, null))!;
+        Assert.Equal("other", page.Cmd);
+        Assert.Equal([true, false], page.Indices.Select(index => index.HadOtherCmd));
+    }
+
+    [Fact]
     public void A_job_whose_parent_is_gone_says_so_until_the_parent_is_back()
     {
         _world.Put("parent");
