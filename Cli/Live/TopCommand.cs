@@ -8,6 +8,8 @@ namespace MesosOrleans.Cli.Live;
 /// <summary><c>mesos top</c>: a screen that shows a cluster and its busiest tasks, and keeps up with them.</summary>
 internal static class TopCommand
 {
+    private const int PipeWidth = 200;
+
     /// <summary>Lines of the screen that are not tasks.</summary>
     private const int HeaderLines = 9;
 
@@ -59,6 +61,9 @@ internal static class TopCommand
 
         if (values.Get(Once))
         {
+            // A pipe has no width, and a row must stay one line.
+            if (Console.IsOutputRedirected) AnsiConsole.Profile.Width = PipeWidth;
+
             AnsiConsole.Write(TopScreen.Of(sampler.Model, sampler.Problem, int.MaxValue));
             return ExitCodes.Ok;
         }

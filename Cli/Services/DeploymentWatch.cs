@@ -7,10 +7,13 @@ namespace MesosOrleans.Cli.Services;
 /// <summary>Follows a deployment and its rollback, prints the copies, and fails unless the services are as they were asked for.</summary>
 internal static class DeploymentWatch
 {
-    /// <summary><paramref name="named"/> are the services that the user asked for, changed or not.</summary>
-    public static async Task Show(ServiceSession session, string id, IEnumerable<string> named)
+    /// <summary>
+    /// <paramref name="named"/> are the services that the user asked for, changed or not. <paramref name="mustWait"/> overrules
+    /// <c>--no-wait</c>, for a deployment that another one follows.
+    /// </summary>
+    public static async Task Show(ServiceSession session, string id, IEnumerable<string> named, bool mustWait = false)
     {
-        if (!session.Values.Get(ServiceSession.Wait))
+        if (!mustWait && !session.Values.Get(ServiceSession.Wait))
         {
             session.Print($"deployment {id} has begun\n", $"{{\"deployment\":{(await session.Get($"deployments/{id}")).Text}}}");
             return;

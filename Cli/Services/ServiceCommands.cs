@@ -189,7 +189,7 @@ internal static class ServiceCommands
         foreach (var service in group.Services)
         {
             var answer = await session.Send(HttpMethod.Post, $"{RestartRoute(service)}?{Forced(session)}");
-            await DeploymentWatch.Show(session, DeploymentOf(answer), [service.Id]);
+            await DeploymentWatch.Show(session, DeploymentOf(answer), [service.Id], mustWait: service.Id != group.Services[^1].Id);
         }
     }
 

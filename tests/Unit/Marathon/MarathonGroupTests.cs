@@ -45,6 +45,24 @@ public sealed class MarathonGroupTests
     }
 
     [Fact]
+    public void Scaling_a_group_leaves_its_shared_volume_alone()
+    {
+        const string Volume = "'container':{'volumes':[{'containerPath':'data','mode':'RW','persistent':{'size':1}}]}";
+        var holder = new ServiceStatus { Definition = App($"'id':'/g/data.volume',{Volume}") };
+        var tree = new GroupTree(new ServicesView { Services = [Stored("/g/a"), holder] });
+
+        Assert.Equal(["/g/a"], GroupUpdate.Put(tree, "/g", Document("'scaleBy':2"), prunes: true).Edits.Select(edit => edit.Id));
+    }
+
+    [Fact]
+    public void Null_in_a_partial_update_removes_one_of_our_fields_and_none_of_Marathons()
+    {
+        var merged = Read(AppUpdate.Merge(App("'priority':-3,'instances':4"), Document("'priority':null,'instances':null")));
+
+        Assert.Equal((0, 4), (merged.Priority, merged.Instances));
+    }
+
+    [Fact]
     public void The_IDs_of_apps_imply_their_groups() => AssertHas(
         Document("'apps':[],'groups':[{'id':'/g','apps':['/g/a'],'groups':[{'id':'/g/sub','apps':['/g/sub/b']}]},{'id':'/gg'}]"),
         Tree.Write("/", app => app.Definition.Id, withGroups: true));

@@ -16,6 +16,13 @@ internal static class AppUpdate
             throw new MarathonException(409, RecoveredDefinitions.Advice);
 
         var app = ChosenSettings(stored);
+
+        // Marathon's clients send null for what they have not set, but they do not know our fields.
+        foreach (var (name, _) in HiddenFields(stored).Where(one => update.ContainsKey(one.Key)))
+        {
+            app.Remove(name);
+        }
+
         foreach (var (given, replaced) in Alternatives)
         {
             var isNoCommand = given is "cmd" or "args" && update[given]?.ToString() is "" or "[]";

@@ -60,7 +60,7 @@ internal sealed class GroupUpdate
     {
         if (_tree.Find(id) is null) throw ApiException.NotFound("Group", id);
         foreach (var name in group.Names.Except(["id", "scaleBy"])) group.Error(name, "must not be given together with scaleBy");
-        foreach (var app in _tree.AppsBelow(id).Select(status => status.Definition))
+        foreach (var app in _tree.AppsBelow(id).Select(status => status.Definition).Where(app => !GroupVolumes.IsHolder(app)))
         {
             _size.Add(app);
             var count = Math.Ceiling(app.Instances * WrittenNumber.Of(factor));
