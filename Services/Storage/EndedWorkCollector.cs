@@ -25,7 +25,7 @@ internal interface IEndedWorkSource
 /// Lets ended work give way. <see cref="SharedCapacity"/> admits new work as if the ended work were gone, and this removes it at the end of
 /// the turn, so a refused request removes nothing. Nothing goes while there is room:
 /// <list type="number">
-/// <item>A principal that has grown beyond its share loses its own.</item>
+/// <item>A principal that has grown beyond half of a pool loses its own. Others cannot move that limit.</item>
 /// <item>If a whole pool is still overfull, the principal with the most ended work in it loses first.</item>
 /// </list>
 /// <see cref="Evictions"/> chooses what goes.
@@ -67,7 +67,7 @@ internal sealed class EndedWorkCollector
         var hasSlack = true;
         foreach (var share in grown)
         {
-            var limit = _capacity.LimitOf(share);
+            var limit = share.Pool.LargestShare;
             hasSlack &= Trim(Evictions.OfShare(candidates[share]), () => _capacity.HeldIn(share) - limit, limit / SlackDivisor, turn);
         }
 
@@ -87,9 +87,8 @@ internal sealed class EndedWorkCollector
 
         // Work that has gone with its job, or for another pool, frees nothing now, so one choice may not be enough.
         var left = ordered.ToList();
-        while (excess() > 0 && left.Count > 0)
+        while (excess() > 0 && Evictions.Choose(left, excess(), slack) is [_, ..] chosen)
         {
-            var chosen = Evictions.Choose(left, excess(), slack);
             chosen.ForEach(one => one.Work.Remove(turn));
             left = [.. left.Except(chosen)];
         }
@@ -100,7 +99,7 @@ internal sealed class EndedWorkCollector
     private bool IsOverfull(SharedPool pool) => _capacity.CountedIn(pool) > pool.Capacity;
 
     private bool IsOverfull(List<ShareKey> grown) =>
-        grown.Exists(share => _capacity.HeldIn(share) > _capacity.LimitOf(share) || IsOverfull(share.Pool));
+        grown.Exists(share => _capacity.HeldIn(share) > share.Pool.LargestShare || IsOverfull(share.Pool));
 
     private void CountIfStale()
     {

@@ -20,12 +20,17 @@ internal static class Evictions
         .ThenByDescending(one => one.Left)
         .Select(one => one.Eviction);
 
-    /// <summary>Takes the first candidates that free enough, and spares those among them that the later ones make needless.</summary>
+    /// <summary>
+    /// Takes the first candidates that free enough, and spares those among them that the later ones make needless. If all together are not
+    /// enough, it takes only history, because a job or its results would be lost in vain.
+    /// </summary>
     /// <param name="ordered">The candidates.</param>
     /// <param name="needed">What must be freed.</param>
     /// <param name="slack">It is freed as well, if that is possible without losing any results.</param>
     public static List<Eviction> Choose(List<Eviction> ordered, long needed, long slack)
     {
+        if (ordered.Sum(one => one.Holding.Amount) < needed) return ordered.FindAll(one => one.Work.Loss == Loss.History);
+
         var cheap = ordered.Where(one => one.Work.Loss < Loss.Results).Sum(one => one.Holding.Amount);
         var missing = cheap >= needed + slack ? needed + slack : needed;
         var taken = 0;

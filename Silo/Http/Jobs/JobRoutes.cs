@@ -96,7 +96,8 @@ internal sealed class JobRoutes(MarathonRequest request)
 
         var page = await new SchedulerClient(request).Ask(_ => _jobs.ReadIndices(query));
         return page ?? throw new MarathonException(
-            404, $"The indices of run {run.Id} of job '{id}' are not kept: only its last {ArrayBook.EndedRunsKept} arrays have them");
+            404, $"The indices of run {run.Id} of job '{id}' are gone: a job keeps those of its last {ArrayBook.EndedRunsKept} arrays, "
+            + "and only while no newer work needs their room");
     }
 
     private int? ReadNumber(string name, int min, int max)

@@ -213,6 +213,34 @@ public sealed class RunStorageTests
     }
 
     [Fact]
+    public void Results_stay_while_the_pool_has_room_although_another_principal_has_shrunk_the_share()
+    {
+        _world.Run("results", "'array': '1-20'");
+        _world.FinishAll();
+        Age();
+        _world.Capacity.Add(null, SharedPool.ArrayBytes, 100 << 20);
+        var used = _world.Capacity.Used[SharedPool.ArrayBytes];
+        _world.Capacity.Add("eve", SharedPool.ArrayBytes, SharedPool.ArrayBytes.Capacity - (2 * used) + 1000);
+
+        _world.Run("small", "'array': '1-3'");
+
+        Assert.NotNull(_world.Cluster.Machine.Jobs.ReadIndices(new("results", 1, 0, 1, null)));
+    }
+
+    [Fact]
+    public void No_job_is_lost_for_an_excess_that_its_removal_would_not_end()
+    {
+        Finish("ended", Large);
+        _world.Put("live");
+        Age();
+        _world.Capacity.Add(null, SharedPool.JobBytes, Half + 6_000_000);
+
+        _world.Start("live");
+
+        Assert.Equal("ended live", Jobs);
+    }
+
+    [Fact]
     public void A_small_failed_batch_stays_when_a_large_array_makes_the_room()
     {
         _world.Put("results", "'lines': 2");
