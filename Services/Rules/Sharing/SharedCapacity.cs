@@ -23,8 +23,8 @@ internal sealed record SharedPool(string Name, long Capacity, string Unit)
     /// <summary>The share of a principal that is alone.</summary>
     public long LargestShare => Capacity / 2;
 
-    /// <summary>Leaves room for the new versions of repaired work, until the old ones give way.</summary>
-    public long RepairLimit => LargestShare + (Capacity / 16);
+    /// <summary>Lets all work of the largest share have a second version, which a restart stores.</summary>
+    public long RepairLimit => (2 * LargestShare) + (Capacity / 16);
 }
 
 /// <summary>One principal's part of a pool. A request without a login has the empty principal.</summary>
@@ -155,9 +155,13 @@ internal sealed class SharedCapacity
 
         CountEnded?.Invoke();
         var wanted = HeldIn(share) - EndedIn(share) + growth;
-        if (wanted <= (isRepair ? pool.RepairLimit : LimitOf(share))) return null;
 
-        return $"Principal {principal ?? "(nobody)"} would hold {wanted} {pool.Unit}, but its share is {LimitOf(share)}. "
+        // The repairs of all principals together must leave a state that fits into a backup.
+        var mayExceed = isRepair && Used[pool] + growth <= 2 * pool.Capacity;
+        var limit = mayExceed ? pool.RepairLimit : LimitOf(share);
+        if (wanted <= limit) return null;
+
+        return $"Principal {principal ?? "(nobody)"} would hold {wanted} {pool.Unit}, but its share is {limit}. "
             + "Stop or remove work that it no longer needs, or wait until some has ended.";
     }
 

@@ -133,13 +133,14 @@ public sealed class RunStorageTests
         Assert.Null(_world.TryPut("report", $"'cron': '0 0 1 11 *', {Large}").Refusal);
     }
 
-    [Fact]
-    public void Repairs_have_a_limit_too()
+    [Theory, InlineData(255, 0, true), InlineData(272, 0, false), InlineData(128, 384, false)]
+    public void Repairs_may_double_a_share_and_a_pool(long ownMebibytes, long othersMebibytes, bool isAccepted)
     {
         _world.Deploy("web", $"'instances': 0, {Large}");
-        _world.Capacity.Add(null, SharedPool.ServiceBytes, SharedPool.ServiceBytes.RepairLimit);
+        _world.Capacity.Add(null, SharedPool.ServiceBytes, ownMebibytes << 20);
+        _world.Capacity.Add("eve", SharedPool.ServiceBytes, othersMebibytes << 20);
 
-        Assert.Equal(ServiceRefusal.Full, _world.Deploy("web", $"'instances': 0, 'mem': 64, {Large}").Refusal);
+        Assert.Equal(isAccepted, _world.Deploy("web", $"'instances': 0, 'mem': 64, {Large}").Refusal is null);
     }
 
     [Fact]
