@@ -41,6 +41,7 @@ internal sealed record ServiceDifference(string Id, string Action, FieldDifferen
         "none" => "no change",
         "replace" => "replace all copies",
         "update" => "update, keeping its copies",
+        "reorder" => "change the group's dependencies",
         "resume" => "finish its last deployment",
         var other => other,
     };

@@ -65,11 +65,8 @@ internal sealed class AppRoutes(MarathonRequest request)
             var isMixed = stored is not null && !PodReader.IsPod(update) && AppUpdate.MixesVersions(stored, given);
             given.Check(!isMixed, "version", "must be given alone to go back to it: make the other changes afterwards");
             var version = given.Names.Except(["id"]).SequenceEqual(["version"]) ? given.Text("version") : null;
-            var whole = version is not null ? await SettingsOf(id, version, stored)
-                : partial && stored is not null ? AppUpdate.Merge(stored, update) : update.DeepClone().AsObject();
+            var whole = version is not null ? await SettingsOf(id, version, stored) : await Complete(update, stored, partial, isPod);
             var fields = new JsonFields(whole.With(("id", id)), path, errors);
-            if (isPod is false && !partial && version is null) fields.AddMissing(AppUpdate.HiddenFields(stored));
-
             edits[id] = AppUpdate.Edit(stored, AppReader.ReadAppOrPod(fields, isPod ?? PodReader.IsPod(whole)));
             size.Add(edits[id].Definition!);
             fields.RefuseUnknown();
@@ -85,6 +82,31 @@ internal sealed class AppRoutes(MarathonRequest request)
         }
 
         string IdOf(JsonNode? app) => url ?? ServiceIds.Resolve((app as JsonObject)?["id"]?.ToString() ?? "");
+    }
+
+    /// <summary>Adds what the update leaves as it is.</summary>
+    private async Task<JsonObject> Complete(JsonObject update, ServiceDefinition? stored, bool partial, bool? isPod)
+    {
+        var whole = update.DeepClone().AsObject();
+        if (stored is null) return whole;
+
+        var given = new JsonFields(whole, "", new());
+        var basis = await FindReported(given, stored) ?? stored;
+        if (partial) return AppUpdate.Merge(basis, update);
+
+        var keepsHidden = isPod is false ? !AppUpdate.IsFullReport(given) : AppUpdate.IsMarathonsReport(given);
+        if (keepsHidden) given.AddMissing(AppUpdate.HiddenFields(basis));
+
+        return whole;
+    }
+
+    /// <summary>The earlier version that an app was read from. The present hidden fields may not fit its command.</summary>
+    private async Task<ServiceDefinition?> FindReported(JsonFields app, ServiceDefinition stored)
+    {
+        if (!app.Has("versionInfo") || app.Text("version") is not { } text || ParseTime(text) == stored.Version) return null;
+
+        var versions = await new SchedulerClient(request).Versions(stored.Id);
+        return versions.Find(version => version.Version == ParseTime(text) && !version.IsPod)?.WithLiveSettingsOf(stored);
     }
 
     private static string Id(string[] parts) => ServiceIds.Join(parts);

@@ -78,7 +78,7 @@ internal sealed class GroupRoutes(MarathonRequest request)
         var result = await _scheduler.Change(async () =>
         {
             var tree = await Tree();
-            var change = GroupUpdate.Put(tree, url, body, prunes: !creates) with { DryRun = dryRun };
+            var change = GroupUpdate.Put(tree, url, body, creates ? GroupWrite.File : GroupWrite.Marathon) with { DryRun = dryRun };
             return creates && (id == ServiceIds.Root ? !tree.View.Services.IsEmpty : tree.Find(id) is not null)
                 ? throw MarathonException.Of(ServiceRefusal.Exists, $"Group {id} is already created. Use PUT to change this group.")
                 : change;

@@ -1,3 +1,4 @@
+using MesosOrleans.Api;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Definitions;
 using MesosOrleans.Silo.Http.Jobs;
@@ -49,11 +50,14 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var removed = OmittedWork.None;
         var before = new Dictionary<string, ServiceStatus>();
         string[] warnings = [];
+        ServiceDifference[] groupChanges = [];
         var result = await _scheduler.Change(async () =>
         {
-            var change = jobs.IsAlone ? new() : GroupUpdate.IsGroup(body)
-                ? GroupUpdate.Put(new GroupTree(await _scheduler.Read()), ServiceIds.Root, body, prunes: false)
+            var tree = !jobs.IsAlone && GroupUpdate.IsGroup(body) ? new GroupTree(await _scheduler.Read()) : null;
+            var change = jobs.IsAlone ? new()
+                : tree is not null ? GroupUpdate.Put(tree, ServiceIds.Root, body, prunes ? GroupWrite.WholeFile : GroupWrite.File)
                 : await new AppRoutes(request).ReadChange(body, null, partial: false, isPod: null);
+            groupChanges = tree is null ? [] : [.. DeploymentWriter.GroupChanges(tree, change.PutGroups)];
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));
             await jobs.Validate(change);
             var looksForOmitted = group != ServiceIds.Root && (prunes || dryRun);
@@ -71,7 +75,8 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var receipt = dryRun ? new() : DeploymentWriter.Receipt(result.Deployment);
         var jobChanges = jobs.Differences(result.Deployment);
         var removals = await removed.Apply(request, dryRun);
-        return Json(receipt with { Changes = [.. changes, .. jobChanges, .. removals], Warnings = warnings is [] ? null : warnings });
+        ServiceDifference[] all = [.. changes, .. jobChanges, .. groupChanges, .. removals];
+        return Json(receipt with { Changes = all, Warnings = warnings is [] ? null : warnings });
     }
 
     private async Task<ServiceResult> RollBack(string id)

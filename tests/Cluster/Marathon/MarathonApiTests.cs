@@ -71,6 +71,24 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         Assert.Equal("App '/life/tasks/web' does not exist", (string?)(await _api.Expect(404, $"GET {Path}"))["message"]);
     }
 
+    [Theory]
+    [InlineData("a", "PUT apps/old-a"), InlineData("b", "PUT apps/old-b?partialUpdate=false"), InlineData("c", "POST services")]
+    public async Task An_earlier_version_that_is_sent_back_has_its_own_hidden_fields(string name, string route)
+    {
+        var path = $"apps/old-{name}";
+        var created = await _api.Expect(201, $"PUT {path}", "{'cmd':'cat f','instances':0,'files':[{'path':'f','content':'1'}]}");
+        await _api.Ends((string)created["deploymentId"]!);
+        var first = (await _api.Get(path))["app"]!;
+        await _api.Deploy($"PUT {path}", "{'cmd':'cat g','files':[{'path':'g','content':'2'}],'priority':-3}");
+
+        await _api.Deploy(route, first.ToJsonString());
+
+        var latest = (await _api.Get($"{path}/versions"))["versions"]![0];
+        var app = await _api.Get($"{path}/versions/{latest}?allFields=true");
+        Assert.Equal(("cat f", "f", -3), ((string?)app["cmd"], (string?)app["files"]![0]!["path"], (int?)app["priority"]));
+        await _api.Expect(200, $"DELETE {path}");
+    }
+
     [Fact]
     public async Task A_deployment_locks_its_app_until_it_is_forced_or_undone()
     {

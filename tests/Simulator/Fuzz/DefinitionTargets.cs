@@ -127,7 +127,7 @@ internal static class DefinitionTargets
         Json("run", body => RunJson.ReadStart(body, "job"), """{"env": {"DAY": "monday"}, "after": ["extract#3", "/a/b"]}"""),
         Json("lines", body => RunJson.ReadLines(body, "job"), """{"lines": [{"number": 1, "text": "echo"}]}"""),
         new("foreign-job", FuzzTarget.Bytes([Chronos, Metronome]), ReadForeignJob),
-        Json("group", body => GroupUpdate.Put(new(new ServicesView()), "/", body, prunes: true), Group, """{"scaleBy": 1.5}"""),
+        Json("group", body => GroupUpdate.Put(new(new ServicesView()), "/", body, GroupWrite.Marathon), Group, """{"scaleBy": 1.5}"""),
         new("definition-file", FuzzTarget.Bytes([Yaml, Group, WithVariables]), ReadFile),
         new("env-file", FuzzTarget.Bytes([Env]), ReadEnvFile),
         new("compose-file", FuzzTarget.Bytes([Compose]), ReadCompose),

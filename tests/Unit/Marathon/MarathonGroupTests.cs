@@ -18,7 +18,7 @@ public sealed class MarathonGroupTests
     [InlineData("'scaleBy':1.1", true, "/g/a=11 /g/sub/b=11")]
     public void A_list_that_is_given_replaces_the_stored_one(string group, bool prunes, string edits) => Assert.Equal(
         edits,
-        string.Join(' ', GroupUpdate.Put(Tree, "/g", Document(group), prunes).Edits.Select(e => $"{e.Id}={e.Definition?.Instances}")));
+        string.Join(' ', Put(Tree, group, prunes).Edits.Select(e => $"{e.Id}={e.Definition?.Instances}")));
 
     [Theory]
     [InlineData("'id':'/gg','apps':[]", "/id must be '/g'")]
@@ -29,7 +29,7 @@ public sealed class MarathonGroupTests
     [InlineData("'version':'2020-01-31T12:00:00.000Z'", "/version is not supported")]
     [InlineData("'scaleBy':2,'apps':[]", "/apps must not")]
     public void An_error_names_its_field(string group, string error) =>
-        Assert.StartsWith(error, Assert.Single(Errors(() => GroupUpdate.Put(Tree, "/g", Document(group), true))), StringComparison.Ordinal);
+        Assert.StartsWith(error, Assert.Single(Errors(() => Put(Tree, group))), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("", true, -3, true), InlineData(",'priority':null", true, 0, true), InlineData("", false, 0, false)]
@@ -38,10 +38,41 @@ public sealed class MarathonGroupTests
         var stored = App("'id':'/g/a','priority':-3,'everyAgent':true");
         var tree = new GroupTree(new ServicesView { Services = [new() { Definition = stored }] });
 
-        var change = GroupUpdate.Put(tree, "/g", Document($"'apps':[{{'id':'a','cmd':'x'{more}}}]"), prunes: isMarathons);
+        var change = Put(tree, $"'apps':[{{'id':'a','cmd':'x'{more}}}]", isMarathons);
 
         var app = Assert.Single(change.Edits).Definition!;
         Assert.Equal((priority, isOnEveryAgent), (app.Priority, app.EveryAgent));
+    }
+
+    [Theory, InlineData("'versionInfo':{}", -3), InlineData("'versionInfo':{},'everyAgent':false,'rollout':{}", 0)]
+    public void A_file_that_Marathons_GET_wrote_keeps_the_fields_that_it_could_not_have(string report, int priority)
+    {
+        var tree = new GroupTree(new ServicesView { Services = [new() { Definition = App("'id':'/g/a','priority':-3") }] });
+
+        var change = Put(tree, $"'apps':[{{'id':'a','cmd':'x',{report}}}]", isMarathons: false);
+
+        Assert.Equal(priority, Assert.Single(change.Edits).Definition!.Priority);
+    }
+
+    [Fact]
+    public void A_PUT_keeps_the_volumes_of_what_it_omits_and_deletes_nothing_newer_than_its_version()
+    {
+        var app = App("'id':'/g/a'") with { Version = new(2020, 1, 2, 0, 0, 0, TimeSpan.Zero) };
+        var tree = new GroupTree(new ServicesView { Services = [new() { Definition = app }] });
+
+        Assert.True(Put(tree, "'apps':[],'version':'2020-01-02T00:00:00.000Z'").KeepsVolumes);
+        var refusal = Assert.Throws<MarathonException>(() => Put(tree, "'apps':[],'version':'2020-01-01T00:00:00.000Z'"));
+        Assert.Contains("would delete /g/a", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData("", false, null), InlineData("", true, "[]"), InlineData(",'dependencies':['/y']", false, """["/y"]""")]
+    public void A_plan_shows_each_change_of_a_groups_dependencies(string more, bool isWhole, string? shown)
+    {
+        var tree = new GroupTree(new ServicesView { Groups = [new() { Id = "/g", Dependencies = ["/x"] }] });
+
+        var change = GroupUpdate.Put(tree, "/g", Document($"'apps':[]{more}"), isWhole ? GroupWrite.WholeFile : GroupWrite.File);
+
+        Assert.Equal(shown, DeploymentWriter.GroupChanges(tree, change.PutGroups).SingleOrDefault()?.Fields[0].To!.ToJsonString());
     }
 
     [Fact]
@@ -51,7 +82,7 @@ public sealed class MarathonGroupTests
         var holder = new ServiceStatus { Definition = App($"'id':'/g/data.volume',{Volume}") };
         var tree = new GroupTree(new ServicesView { Services = [Stored("/g/a"), holder] });
 
-        Assert.Equal(["/g/a"], GroupUpdate.Put(tree, "/g", Document("'scaleBy':2"), prunes: true).Edits.Select(edit => edit.Id));
+        Assert.Equal(["/g/a"], Put(tree, "'scaleBy':2").Edits.Select(edit => edit.Id));
     }
 
     [Fact]
@@ -70,6 +101,9 @@ public sealed class MarathonGroupTests
     [Fact]
     public void A_list_that_is_not_embedded_is_absent_and_not_empty() => Assert.Equal(
         ["id", "dependencies", "version"], Tree.Write("/g", writeApp: null, withGroups: false, withPods: false).Select(one => one.Key));
+
+    private static ServiceChange Put(GroupTree tree, string group, bool isMarathons = true) =>
+        GroupUpdate.Put(tree, "/g", Document(group), isMarathons ? GroupWrite.Marathon : GroupWrite.File);
 
     private static ServiceStatus Stored(string id) => new() { Definition = App($"'id':'{id}','instances':10") };
 }

@@ -227,10 +227,11 @@ public sealed class MarathonPodTests
         ServiceStatus[] stored = [new() { Definition = App("'id':'/g/app'") }, new() { Definition = Pod(fields: "'id':'/g/pod'") }];
         var tree = new GroupTree(new() { Services = [.. stored] });
 
-        Assert.Equal(deleted, Assert.Single(GroupUpdate.Put(tree, "/g", Document(group), prunes: true).Edits).Id);
-        Assert.Equal([3, 3], GroupUpdate.Put(tree, "/g", Document("'scaleBy':3"), true).Edits.Select(edit => edit.Definition!.Instances));
+        Assert.Equal(deleted, Assert.Single(GroupUpdate.Put(tree, "/g", Document(group), GroupWrite.Marathon).Edits).Id);
+        var scaled = GroupUpdate.Put(tree, "/g", Document("'scaleBy':3"), GroupWrite.Marathon);
+        Assert.Equal([3, 3], scaled.Edits.Select(edit => edit.Definition!.Instances));
         var overwrites = Document("'apps':[{'id':'pod','cmd':'x'}]");
-        Assert.Equal(409, Assert.Throws<MarathonException>(() => GroupUpdate.Put(tree, "/g", overwrites, prunes: true)).Status);
+        Assert.Equal(409, Assert.Throws<MarathonException>(() => GroupUpdate.Put(tree, "/g", overwrites, GroupWrite.Marathon)).Status);
     }
 
     private static ServiceDefinition ReadPod(JsonNode? pod)

@@ -9,6 +9,8 @@ internal static class AppUpdate
     private static readonly (string Given, string Replaced)[] Alternatives =
         [("cmd", "args"), ("args", "cmd"), ("uris", "fetch"), ("ports", "portDefinitions"), ("ipAddress", "networks")];
 
+    private static readonly string[] ReportFields = ["versionInfo", "everyAgent", "rollout"];
+
     /// <summary>A partial update: a field that is given replaces the stored one whole, and the others stay.</summary>
     public static JsonObject Merge(ServiceDefinition stored, JsonObject update)
     {
@@ -43,6 +45,12 @@ internal static class AppUpdate
         var shown = AppWriter.WriteSettings(stored, extras: false);
         return ChosenSettings(stored).Where(one => !shown.ContainsKey(one.Key));
     }
+
+    /// <summary>Whether the app was read from a route that leaves out the <see cref="HiddenFields"/>.</summary>
+    public static bool IsMarathonsReport(JsonFields app) => app.Names.Contains("versionInfo") && !IsFullReport(app);
+
+    /// <summary>Whether the app was read with all its fields. Such an answer always has these two of ours.</summary>
+    public static bool IsFullReport(JsonFields app) => ReportFields.All(app.Names.Contains);
 
     /// <summary>Marathon's routes never turn an app into a pod or back.</summary>
     public static void DemandKind(ServiceDefinition? stored, bool isPod)

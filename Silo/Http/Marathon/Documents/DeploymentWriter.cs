@@ -56,6 +56,14 @@ internal static class DeploymentWriter
         return new(after.Id, action, fields);
     }
 
+    /// <summary>The stored groups whose dependencies a change replaces.</summary>
+    public static IEnumerable<ServiceDifference> GroupChanges(GroupTree tree, IEnumerable<ServiceGroup> groups) =>
+        from next in groups
+        let former = tree.Find(next.Id)
+        where former is not null && !former.Dependencies.SequenceEqual(next.Dependencies)
+        let field = new FieldDifference("/dependencies", former.Dependencies.ToJson(id => id), next.Dependencies.ToJson(id => id))
+        select new ServiceDifference(next.Id, "reorder", [field]);
+
     public static IEnumerable<FieldDifference> Differences(string path, JsonNode? from, JsonNode? to) => (from, to) switch
     {
         (JsonObject old, JsonObject next) =>

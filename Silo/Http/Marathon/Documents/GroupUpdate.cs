@@ -7,7 +7,7 @@ namespace MesosOrleans.Services.Definitions;
 internal sealed class GroupUpdate
 {
     private readonly GroupTree _tree;
-    private readonly bool _keepsHidden;
+    private readonly GroupWrite _kind;
     private readonly Dictionary<string, ServiceDefinition> _stored;
     private readonly Dictionary<string, ServiceEdit> _edits = [];
     private readonly Dictionary<string, ServiceGroup> _groups = [];
@@ -16,11 +16,11 @@ internal sealed class GroupUpdate
     private readonly ChangeSize _size = new();
     private readonly Dictionary<string, string[]> _writtenDependencies = [];
 
-    private GroupUpdate(GroupTree tree, bool keepsHidden)
+    private GroupUpdate(GroupTree tree, GroupWrite kind)
     {
         _tree = tree;
         _stored = tree.View.Services.ToDictionary(app => app.Definition.Id, app => app.Definition);
-        _keepsHidden = keepsHidden;
+        _kind = kind;
     }
 
     public static bool IsGroup(JsonNode? body) =>
@@ -32,13 +32,9 @@ internal sealed class GroupUpdate
             ? url
             : ServiceIds.Resolve(id, url);
 
-    /// <summary>
-    /// <paramref name="prunes"/> stands for Marathon's PUT, which removes the apps and groups that the document omits, and keeps the
-    /// <see cref="AppUpdate.HiddenFields"/> of the others.
-    /// </summary>
-    public static ServiceChange Put(GroupTree tree, string url, JsonNode? body, bool prunes)
+    public static ServiceChange Put(GroupTree tree, string url, JsonNode? body, GroupWrite kind)
     {
-        var (errors, update, id) = (new FieldErrors(), new GroupUpdate(tree, keepsHidden: prunes), IdOf(body, url));
+        var (errors, update, id) = (new FieldErrors(), new GroupUpdate(tree, kind), IdOf(body, url));
         var group = new JsonFields(body?.DeepClone(), "", errors);
         group.Check(group.Text("id") is null || id == url || ServiceIds.IsBelow(id, url), "id", $"must be '{url}' or below it");
         if (group.Number("scaleBy") is { } factor) update.Scale(group, id, factor, errors);
@@ -46,7 +42,7 @@ internal sealed class GroupUpdate
         group.RefuseUnknown();
         errors.ThrowIfAny();
         update.ResolveAsMarathon();
-        return update.ToChange(prunes);
+        return update.ToChange(readAt: group.Text("version") is { } version ? MarathonJson.ParseTime(version) : null);
     }
 
     public static ServiceChange Delete(GroupTree tree, string id) =>
@@ -79,7 +75,8 @@ internal sealed class GroupUpdate
             group.Unsupported("version", "groups have no history; roll back each app");
         }
 
-        var dependencies = group.Has("dependencies") ? ServiceIds.ReadDependencies(group, id) : _tree.Find(id)?.Dependencies ?? [];
+        var kept = _kind == GroupWrite.WholeFile ? [] : _tree.Find(id)?.Dependencies ?? [];
+        var dependencies = group.Has("dependencies") ? ServiceIds.ReadDependencies(group, id) : kept;
         if (group.Has("dependencies")) _writtenDependencies[id] = [.. group.Texts("dependencies")];
         group.Check(_groups.TryAdd(id, new ServiceGroup { Id = id, Dependencies = dependencies }), "id", "is given twice");
         _replacedApps.AddRange(_tree.AppsIn(id).Where(one => group.Has(one.Definition.IsPod ? "pods" : "apps")));
@@ -87,7 +84,8 @@ internal sealed class GroupUpdate
         var (apps, pods) = (group.Objects("apps"), group.Objects("pods"));
         foreach (var fields in apps.Concat(pods))
         {
-            if (_keepsHidden && !pods.Contains(fields) && fields.NonEmptyText("id") is { } name)
+            var keepsHidden = _kind == GroupWrite.Marathon || AppUpdate.IsMarathonsReport(fields);
+            if (keepsHidden && !AppUpdate.IsFullReport(fields) && !pods.Contains(fields) && fields.NonEmptyText("id") is { } name)
             {
                 fields.AddMissing(AppUpdate.HiddenFields(_stored.GetValueOrDefault(ServiceIds.Resolve(name, id))));
             }
@@ -124,14 +122,34 @@ internal sealed class GroupUpdate
         }
     }
 
-    private ServiceChange ToChange(bool prunes)
+    /// <param name="readAt">The group's version when the document was read, if it says so.</param>
+    private ServiceChange ToChange(DateTimeOffset? readAt)
     {
         var change = new ServiceChange { Edits = [.. _edits.Values], PutGroups = [.. _groups.Values] };
-        if (!prunes) return change;
+        if (_kind != GroupWrite.Marathon) return change;
 
         foreach (var edit in _edits.Values) AppUpdate.DemandKind(_stored.GetValueOrDefault(edit.Id), edit.Definition!.IsPod);
         var omitted = _replacedGroups.Except(_groups.Keys.SelectMany(ServiceIds.Lineage)).ToList();
         var deleted = _replacedApps.Concat(omitted.SelectMany(_tree.AppsBelow)).Where(app => !_edits.ContainsKey(app.Definition.Id));
-        return change with { Edits = [.. change.Edits, .. deleted.Select(Delete)], DeleteGroups = [.. omitted] };
+        if (deleted.FirstOrDefault(app => app.Definition.Version > readAt) is { Definition.Id: var unseen })
+        {
+            throw MarathonException.Of(ServiceRefusal.Stale, $"This would delete {unseen}, which is newer than the group's 'version'.");
+        }
+
+        // An omission is too weak a reason to destroy data.
+        return change with { Edits = [.. change.Edits, .. deleted.Select(Delete)], DeleteGroups = [.. omitted], KeepsVolumes = true };
     }
+}
+
+/// <summary>Says what becomes of that which a group document omits.</summary>
+internal enum GroupWrite
+{
+    /// <summary>Omitted services and a group's omitted dependencies stay. The omitted fields of a service get their defaults.</summary>
+    File,
+
+    /// <summary>Like a file, but omitted dependencies go. The caller removes the omitted work.</summary>
+    WholeFile,
+
+    /// <summary>Marathon's PUT deletes what a list omits. The <see cref="AppUpdate.HiddenFields"/> of the other apps stay.</summary>
+    Marathon,
 }

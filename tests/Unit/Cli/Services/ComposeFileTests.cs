@@ -128,7 +128,7 @@ public sealed class ComposeFileTests : IDisposable
         Assert.DoesNotContain("swordfish", printed, StringComparison.Ordinal);
         Assert.Equal("swordfish"u8, file.Secrets["my-shop/key"]);
 
-        var change = GroupUpdate.Put(new(new MesosOrleans.Services.ServicesView()), "/", VolumeHolders.Expand(back), prunes: false);
+        var change = GroupUpdate.Put(new(new MesosOrleans.Services.ServicesView()), "/", VolumeHolders.Expand(back), GroupWrite.File);
         Assert.Equal(["/my-shop/web-1", "/my-shop/my-data.volume"], change.Edits.Select(edit => edit.Id));
         var web = change.Edits[0].Definition!;
         Assert.Equal(["--", "run"], web.Task.Args);

@@ -41,7 +41,7 @@ public sealed class WrittenDefinitionTests
                 {"id":"web","dependencies":["{{written}}"],"apps":[{"id":"cache","cmd":"x"},{"id":"db","cmd":"x"}]}]}
             """);
 
-        var change = GroupUpdate.Put(new GroupTree(new ServicesView()), ServiceIds.Root, file, prunes: false);
+        var change = GroupUpdate.Put(new GroupTree(new ServicesView()), ServiceIds.Root, file, GroupWrite.File);
 
         Assert.Equal([meant], change.PutGroups.Single(group => group.Id == "/shop/web").Dependencies);
     }
