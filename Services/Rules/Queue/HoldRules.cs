@@ -18,6 +18,9 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
 
     private static readonly TimeSpan MaxIdleTime = TimeSpan.FromSeconds(20), Slack = TimeSpan.FromMinutes(1);
 
+    /// <summary>The allocator may go on counting an ended task against its quota for some surveys.</summary>
+    private static readonly TimeSpan QuotaLag = TimeSpan.FromSeconds(5);
+
     public void Review(HoldState hold, QueuedWork work, int tasks, WaitingWork needs, QueueRound round)
     {
         var turn = round.Turn;
@@ -51,7 +54,9 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         Follow(hold, plan, turn.Now);
 
         // A survey reads agents and quota at different moments, so a dying victim can be missing from one and still count in the other.
-        var isSettling = hold.Dying.Count > 0;
+        if (hold.Dying.Count > 0 && round.Search.HasQuota) hold.SettlesAt = turn.Now + QuotaLag;
+
+        var isSettling = hold.Dying.Count > 0 || turn.Now < hold.SettlesAt;
         var mayKill = isInForce && !round.Search.IsOfferedToOthers(agent, record);
         hold.Dying.IntersectWith(agent.Tasks.Select(task => task.TaskId.Value));
         if (isSettling) hold.IdleSince = null;

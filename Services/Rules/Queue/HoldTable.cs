@@ -27,6 +27,9 @@ internal sealed class HoldState(string agentId, AgentHold record, DateTimeOffset
 
     /// <summary>The victims that were killed, until a survey no longer shows them.</summary>
     public HashSet<string> Dying { get; } = [];
+
+    /// <summary>No further victim is taken before this time.</summary>
+    public DateTimeOffset SettlesAt { get; set; }
 }
 
 /// <summary>The holds, of which each agent has at most one. A change through this class is written in the current turn.</summary>

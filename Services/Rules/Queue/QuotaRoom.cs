@@ -14,6 +14,8 @@ internal sealed class QuotaRoom(UsageReport? usage)
 
     private readonly List<Change> _planned = [];
 
+    public bool HasQuota => _quotas.Count > 0;
+
     public void Plan(string role, Resources taken, IEnumerable<Occupant> freed)
     {
         if (_quotas.Count == 0) return;

@@ -25,6 +25,8 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
     private readonly QuotaRoom _quota = new(facts.Usage);
     private readonly CopyBudgets _budgets = new(context.Agents);
 
+    public bool HasQuota => _quota.HasQuota;
+
     /// <summary>Plans for up to so many tasks, with as few and as low victims as these agents allow.</summary>
     /// <param name="work">What waits.</param>
     /// <param name="needs">Its needs. The planned tasks are added to its peers.</param>

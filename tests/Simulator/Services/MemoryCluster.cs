@@ -57,11 +57,16 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
     /// <summary>The limits and guarantees that surveys report. Only the limits of CPUs also cut the offers.</summary>
     public Dictionary<string, RoleQuota> Quotas { get; } = [];
 
+    /// <summary>What a survey still counts against each role for tasks that have ended.</summary>
+    public double StaleCpus { get; set; }
+
     /// <summary>Unless this is set, a killed task goes on until <see cref="End"/>.</summary>
     public bool KillsAtOnce { get; set; } = true;
 
     /// <summary>Without surveys, the queue places no hold.</summary>
     public bool AnswersSurveys { get; set; } = true;
+
+    public bool MakesOffers { get; set; } = true;
 
     /// <summary>The principal that may change all work. Null stands for a cluster without logins.</summary>
     public string? Operator { get; set; }
@@ -184,7 +189,7 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
 
     private void Settle()
     {
-        while (_events.Count > 0 || MakeOffers())
+        while (_events.Count > 0 || (MakesOffers && MakeOffers()))
         {
             Ask((machine, turn) =>
             {
@@ -275,7 +280,11 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
         });
         var roles = Quotas.Keys.Union(Running.Select(task => task.Role!)).ToDictionary(
             role => role,
-            role => new RoleUsage { Quota = Quotas.GetValueOrDefault(role, RoleQuota.None), Consumed = new() { ["cpus"] = CpusOf(role) } });
+            role => new RoleUsage
+            {
+                Quota = Quotas.GetValueOrDefault(role, RoleQuota.None),
+                Consumed = new() { ["cpus"] = CpusOf(role) + StaleCpus },
+            });
         var usage = new UsageReport(roles, new() { ["cpus"] = _agents.Values.Sum(agent => agent.Resources.Cpus) });
         var facts = AgentFacts.Of(new() { Holds = query.Holds }, query.ListsAll ? _agents.Values : null, _ => false, views, usage);
         Ask((machine, turn) =>

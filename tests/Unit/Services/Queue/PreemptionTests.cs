@@ -249,6 +249,23 @@ public sealed class PreemptionTests
     }
 
     [Fact]
+    public void No_further_victim_is_taken_for_quota_that_the_allocator_has_yet_to_free()
+    {
+        var world = new QueueWorld(4);
+        world.Cluster.Quotas["shop"] = new() { Limits = [new("cpus", 4)] };
+        world.Run("low", $"{Low}, 'role': 'shop', 'array': '1-4'");
+        world.Cluster.KillsAtOnce = false;
+        world.Run("urgent", "'role': 'shop', 'cpus': 2");
+        world.Cluster.MakesOffers = false;
+
+        world.Cluster.StaleCpus = 2;
+        Array.ForEach(world.Killed.Split(' '), victim => world.End(victim, TaskState.Killed));
+        world.Pass(3);
+
+        Assert.Equal(2, world.Cluster.Kills.Count);
+    }
+
+    [Fact]
     public void A_role_keeps_its_guarantee()
     {
         var world = new QueueWorld(3);
