@@ -30,7 +30,18 @@ internal sealed class SimulatedCheckpoints
         Leftovers = [.. Ending.SelectMany(framework => framework.Read().Executors).Select(run => new LeftoverRun(run.Container, ""))],
     };
 
-    public void RemoveLeftovers() => Ending.ForEach(framework => _frameworks.Remove(framework.Info.Id!.Value));
+    public void RemoveLeftovers(IEnumerable<LeftoverRun> runs)
+    {
+        Ending.ForEach(framework => _frameworks.Remove(framework.Info.Id!.Value));
+        var containers = runs.Select(run => run.Container).ToHashSet();
+        foreach (var framework in _frameworks.Values)
+        {
+            foreach (var executor in framework.Read().Executors.Where(executor => containers.Contains(executor.Container)))
+            {
+                framework.Runs.Remove(executor.Info.ExecutorId);
+            }
+        }
+    }
 
     public void RemoveFrameworks() => _frameworks.Clear();
 

@@ -192,7 +192,7 @@ internal sealed class SimulatedMachine
                 container.Kill(TimeSpan.Zero);
         }
 
-        Checkpoints.RemoveLeftovers();
+        Checkpoints.RemoveLeftovers(runs);
     }
 
     private void StartAgent()
