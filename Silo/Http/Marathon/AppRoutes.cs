@@ -91,22 +91,13 @@ internal sealed class AppRoutes(MarathonRequest request)
         if (stored is null) return whole;
 
         var given = new JsonFields(whole, "", new());
-        var basis = await FindReported(given, stored) ?? stored;
+        var basis = await ReportedVersions.OfApp(request, update, stored);
         if (partial) return AppUpdate.Merge(basis, update);
 
         var keepsHidden = isPod is false ? !AppUpdate.IsFullReport(given) : AppUpdate.IsMarathonsReport(given);
         if (keepsHidden) given.AddMissing(AppUpdate.HiddenFields(basis));
 
         return whole;
-    }
-
-    /// <summary>The earlier version that an app was read from. The present hidden fields may not fit its command.</summary>
-    private async Task<ServiceDefinition?> FindReported(JsonFields app, ServiceDefinition stored)
-    {
-        if (!app.Has("versionInfo") || app.Text("version") is not { } text || ParseTime(text) == stored.Version) return null;
-
-        var versions = await new SchedulerClient(request).Versions(stored.Id);
-        return versions.Find(version => version.Version == ParseTime(text) && !version.IsPod)?.WithLiveSettingsOf(stored);
     }
 
     private static string Id(string[] parts) => ServiceIds.Join(parts);

@@ -78,7 +78,9 @@ internal sealed class GroupRoutes(MarathonRequest request)
         var result = await _scheduler.Change(async () =>
         {
             var tree = await Tree();
-            var change = GroupUpdate.Put(tree, url, body, creates ? GroupWrite.File : GroupWrite.Marathon) with { DryRun = dryRun };
+            var kind = creates ? GroupWrite.File : GroupWrite.Marathon;
+            var reported = await ReportedVersions.OfGroup(request, body, tree);
+            var change = GroupUpdate.Put(tree, url, body, kind, reported) with { DryRun = dryRun };
             return creates && (id == ServiceIds.Root ? !tree.View.Services.IsEmpty : tree.Find(id) is not null)
                 ? throw MarathonException.Of(ServiceRefusal.Exists, $"Group {id} is already created. Use PUT to change this group.")
                 : change;

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Definitions;
@@ -23,6 +24,10 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         _ => throw request.NoRoute(),
     };
 
+    /// <summary>Marathon's GET of one app wraps it.</summary>
+    private static JsonNode? Unwrap(JsonNode? body) =>
+        body is JsonObject { Count: 1 } answer && answer["app"] is JsonObject app ? app.DeepClone() : body;
+
     private async Task<IResult> Show(string id)
     {
         var app = await _scheduler.App(id);
@@ -37,7 +42,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
 
     private async Task<IResult> Apply()
     {
-        var body = TeamDefaults.Apply(request, VolumeHolders.Expand(await request.Definitions()));
+        var body = TeamDefaults.Apply(request, VolumeHolders.Expand(Unwrap(await request.Definitions())));
         var dryRun = request.Flag("dryRun") || request.IsCheckOnly;
         var jobs = new GroupJobs(request, body);
         var prunes = request.Flag("prune");
@@ -47,6 +52,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
             throw MarathonException.Invalid(("/", "--prune needs a file that is one group, with an 'id' and its 'apps' or 'jobs'"));
         }
 
+        var kind = prunes ? GroupWrite.WholeFile : GroupWrite.File;
         var removed = OmittedWork.None;
         var before = new Dictionary<string, ServiceStatus>();
         string[] warnings = [];
@@ -55,7 +61,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         {
             var tree = !jobs.IsAlone && GroupUpdate.IsGroup(body) ? new GroupTree(await _scheduler.Read()) : null;
             var change = jobs.IsAlone ? new()
-                : tree is not null ? GroupUpdate.Put(tree, ServiceIds.Root, body, prunes ? GroupWrite.WholeFile : GroupWrite.File)
+                : tree is not null ? GroupUpdate.Put(tree, ServiceIds.Root, body, kind, await ReportedVersions.OfGroup(request, body, tree))
                 : await new AppRoutes(request).ReadChange(body, null, partial: false, isPod: null);
             groupChanges = tree is null ? [] : [.. DeploymentWriter.GroupChanges(tree, change.PutGroups)];
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));

@@ -72,21 +72,23 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
     }
 
     [Theory]
-    [InlineData("a", "PUT apps/old-a"), InlineData("b", "PUT apps/old-b?partialUpdate=false"), InlineData("c", "POST services")]
-    public async Task An_earlier_version_that_is_sent_back_has_its_own_hidden_fields(string name, string route)
+    [InlineData("a", "PUT apps/old-a/x", "APP"), InlineData("b", "PUT apps/old-b/x?partialUpdate=false", "APP")]
+    [InlineData("c", "POST services", "{'app':APP}"), InlineData("d", "PUT groups/old-d", "{'apps':[APP]}")]
+    [InlineData("e", "POST services", "{'groups':[{'id':'old-e','apps':[APP]}]}")]
+    public async Task An_earlier_version_that_is_sent_back_has_its_own_hidden_fields(string name, string route, string body)
     {
-        var path = $"apps/old-{name}";
+        var path = $"apps/old-{name}/x";
         var created = await _api.Expect(201, $"PUT {path}", "{'cmd':'cat f','instances':0,'files':[{'path':'f','content':'1'}]}");
         await _api.Ends((string)created["deploymentId"]!);
         var first = (await _api.Get(path))["app"]!;
         await _api.Deploy($"PUT {path}", "{'cmd':'cat g','files':[{'path':'g','content':'2'}],'priority':-3}");
 
-        await _api.Deploy(route, first.ToJsonString());
+        await _api.Deploy(route, body.Replace("APP", first.ToJsonString(), StringComparison.Ordinal));
 
         var latest = (await _api.Get($"{path}/versions"))["versions"]![0];
         var app = await _api.Get($"{path}/versions/{latest}?allFields=true");
         Assert.Equal(("cat f", "f", -3), ((string?)app["cmd"], (string?)app["files"]![0]!["path"], (int?)app["priority"]));
-        await _api.Expect(200, $"DELETE {path}");
+        await _api.Expect(200, $"DELETE groups/old-{name}");
     }
 
     [Fact]

@@ -27,6 +27,7 @@ public sealed class MarathonGroupTests
     [InlineData("'groups':[{'id':'s','apps':[{'id':'a'}]}]", "/groups(0)/apps(0)/cmd is required")]
     [InlineData("'pods':[{'id':'p'}]", "/pods(0)/containers must have 1 to")]
     [InlineData("'version':'2020-01-31T12:00:00.000Z'", "/version is not supported")]
+    [InlineData("'apps':[],'version':'yesterday'", "/version must be a time")]
     [InlineData("'scaleBy':2,'apps':[]", "/apps must not")]
     public void An_error_names_its_field(string group, string error) =>
         Assert.StartsWith(error, Assert.Single(Errors(() => Put(Tree, group))), StringComparison.Ordinal);
@@ -63,6 +64,28 @@ public sealed class MarathonGroupTests
         Assert.True(Put(tree, "'apps':[],'version':'2020-01-02T00:00:00.000Z'").KeepsVolumes);
         var refusal = Assert.Throws<MarathonException>(() => Put(tree, "'apps':[],'version':'2020-01-01T00:00:00.000Z'"));
         Assert.Contains("would delete /g/a", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'groups':[{'id':'in','apps':[],'version':'2020-01-01T00:00:00.000Z'},{'id':'bare'}]", "/g/in/a")]
+    [InlineData("'groups':[{'id':'in'}],'version':'2020-01-01T00:00:00.000Z'", "/g/bare")]
+    public void A_stale_document_deletes_nothing_in_or_of_a_nested_group(string group, string spared)
+    {
+        var now = new DateTimeOffset(2020, 1, 2, 0, 0, 0, TimeSpan.Zero);
+        var app = new ServiceStatus { Definition = App("'id':'/g/in/a'") with { Version = now } };
+        var tree = new GroupTree(new() { Services = [app], Groups = [new() { Id = "/g/bare", Dependencies = ["/x"] }], Version = now });
+
+        Assert.Contains($"delete {spared},", Assert.Throws<MarathonException>(() => Put(tree, group)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_answer_of_GET_is_no_file_to_prune_by()
+    {
+        var answer = Document("'apps':[],'version':'2020-01-01T00:00:00.000Z'");
+
+        var errors = Errors(() => GroupUpdate.Put(Tree, "/g", answer, GroupWrite.WholeFile));
+
+        Assert.StartsWith("/version marks an answer of GET", Assert.Single(errors), StringComparison.Ordinal);
     }
 
     [Theory, InlineData("", false, null), InlineData("", true, "[]"), InlineData(",'dependencies':['/y']", false, """["/y"]""")]

@@ -9,6 +9,7 @@ internal sealed class GroupUpdate
     private readonly GroupTree _tree;
     private readonly GroupWrite _kind;
     private readonly Dictionary<string, ServiceDefinition> _stored;
+    private readonly Dictionary<string, ServiceDefinition> _reported;
     private readonly Dictionary<string, ServiceEdit> _edits = [];
     private readonly Dictionary<string, ServiceGroup> _groups = [];
     private readonly List<ServiceStatus> _replacedApps = [];
@@ -16,8 +17,12 @@ internal sealed class GroupUpdate
     private readonly ChangeSize _size = new();
     private readonly Dictionary<string, string[]> _writtenDependencies = [];
 
-    private GroupUpdate(GroupTree tree, GroupWrite kind)
+    /// <summary>By group: its version when the document was read, if the document says so.</summary>
+    private readonly Dictionary<string, DateTimeOffset> _readAt = [];
+
+    private GroupUpdate(GroupTree tree, GroupWrite kind, Dictionary<string, ServiceDefinition> reported)
     {
+        _reported = reported;
         _tree = tree;
         _stored = tree.View.Services.ToDictionary(app => app.Definition.Id, app => app.Definition);
         _kind = kind;
@@ -32,9 +37,11 @@ internal sealed class GroupUpdate
             ? url
             : ServiceIds.Resolve(id, url);
 
-    public static ServiceChange Put(GroupTree tree, string url, JsonNode? body, GroupWrite kind)
+    /// <summary><paramref name="reported"/> has the versions that the document's apps were read from, by ID.</summary>
+    public static ServiceChange Put(
+        GroupTree tree, string url, JsonNode? body, GroupWrite kind, Dictionary<string, ServiceDefinition>? reported = null)
     {
-        var (errors, update, id) = (new FieldErrors(), new GroupUpdate(tree, kind), IdOf(body, url));
+        var (errors, update, id) = (new FieldErrors(), new GroupUpdate(tree, kind, reported ?? []), IdOf(body, url));
         var group = new JsonFields(body?.DeepClone(), "", errors);
         group.Check(group.Text("id") is null || id == url || ServiceIds.IsBelow(id, url), "id", $"must be '{url}' or below it");
         if (group.Number("scaleBy") is { } factor) update.Scale(group, id, factor, errors);
@@ -42,7 +49,7 @@ internal sealed class GroupUpdate
         group.RefuseUnknown();
         errors.ThrowIfAny();
         update.ResolveAsMarathon();
-        return update.ToChange(readAt: group.Text("version") is { } version ? MarathonJson.ParseTime(version) : null);
+        return update.ToChange();
     }
 
     public static ServiceChange Delete(GroupTree tree, string id) =>
@@ -69,7 +76,7 @@ internal sealed class GroupUpdate
         if (id != ServiceIds.Root && ServiceIds.Validate(id) is { } error) group.Error("id", error);
         _size.Add(id.Length * (1L + group.Items("dependencies").Length));
         group.Unsupported("enforceRole", "give each app a role, and restrict roles with --acls");
-        group.AllowReadOnly("version");
+        ReadVersion(group, id);
         if (!group.Names.Except(["id", "version"]).Any() && ServiceIds.Parent(id) is var parent && !_groups.ContainsKey(parent))
         {
             group.Unsupported("version", "groups have no history; roll back each app");
@@ -87,7 +94,8 @@ internal sealed class GroupUpdate
             var keepsHidden = _kind == GroupWrite.Marathon || AppUpdate.IsMarathonsReport(fields);
             if (keepsHidden && !AppUpdate.IsFullReport(fields) && !pods.Contains(fields) && fields.NonEmptyText("id") is { } name)
             {
-                fields.AddMissing(AppUpdate.HiddenFields(_stored.GetValueOrDefault(ServiceIds.Resolve(name, id))));
+                var appId = ServiceIds.Resolve(name, id);
+                fields.AddMissing(AppUpdate.HiddenFields(_reported.GetValueOrDefault(appId) ?? _stored.GetValueOrDefault(appId)));
             }
 
             var app = AppReader.ReadAppOrPod(fields, pods.Contains(fields), id);
@@ -101,6 +109,34 @@ internal sealed class GroupUpdate
             child.Check(ServiceIds.IsBelow(childId, id), "id", $"must be below the group '{id}'");
             Read(child, childId);
         }
+    }
+
+    private void ReadVersion(JsonFields group, string id)
+    {
+        if (group.Node("version")?.ToString() is not { Length: > 0 } text) return;
+
+        if (MarathonJson.ParseTime(text) is not { } time)
+        {
+            group.Check(_kind != GroupWrite.Marathon, "version", "must be a time, as GET gives it");
+            return;
+        }
+
+        _readAt[id] = time;
+        group.Check(_kind != GroupWrite.WholeFile, "version", "marks an answer of GET, which lacks the jobs, so --prune would remove them");
+    }
+
+    /// <summary>When the nearest group at or above this ID was read, or null.</summary>
+    private DateTimeOffset? ReadAt(string id) =>
+        _readAt.TryGetValue(id, out var time) ? time : id == ServiceIds.Root ? null : ReadAt(ServiceIds.Parent(id));
+
+    /// <summary>What would go although the document's author may not have seen it, or null.</summary>
+    private string? FindUnseen(IEnumerable<ServiceStatus> deleted, List<string> omittedGroups)
+    {
+        var apps = deleted.Select(app => app.Definition).Where(app => app.Version > ReadAt(app.Id)).Select(app => app.Id);
+
+        // A group has no version of its own. One without apps is there only for its dependencies.
+        var groups = omittedGroups.Where(id => _tree.Find(id) is { Dependencies: [_, ..] } && !_tree.AppsBelow(id).Any());
+        return apps.Concat(groups.Where(id => _tree.View.Version > ReadAt(id))).FirstOrDefault();
     }
 
     /// <summary>Marathon starts a group's relative dependency at the group itself. That counts where our rule finds nothing.</summary>
@@ -122,8 +158,7 @@ internal sealed class GroupUpdate
         }
     }
 
-    /// <param name="readAt">The group's version when the document was read, if it says so.</param>
-    private ServiceChange ToChange(DateTimeOffset? readAt)
+    private ServiceChange ToChange()
     {
         var change = new ServiceChange { Edits = [.. _edits.Values], PutGroups = [.. _groups.Values] };
         if (_kind != GroupWrite.Marathon) return change;
@@ -131,9 +166,9 @@ internal sealed class GroupUpdate
         foreach (var edit in _edits.Values) AppUpdate.DemandKind(_stored.GetValueOrDefault(edit.Id), edit.Definition!.IsPod);
         var omitted = _replacedGroups.Except(_groups.Keys.SelectMany(ServiceIds.Lineage)).ToList();
         var deleted = _replacedApps.Concat(omitted.SelectMany(_tree.AppsBelow)).Where(app => !_edits.ContainsKey(app.Definition.Id));
-        if (deleted.FirstOrDefault(app => app.Definition.Version > readAt) is { Definition.Id: var unseen })
+        if (FindUnseen(deleted, omitted) is { } unseen)
         {
-            throw MarathonException.Of(ServiceRefusal.Stale, $"This would delete {unseen}, which is newer than the group's 'version'.");
+            throw MarathonException.Of(ServiceRefusal.Stale, $"This would delete {unseen}, which may be newer than the group's 'version'.");
         }
 
         // An omission is too weak a reason to destroy data.
