@@ -16,7 +16,7 @@ internal sealed class JoinedLog : IDisposable
 
         IsCut = files.Total is { } total
             ? !Covers(total) || !OldestFirst.All(piece => IsUnchanged(piece, cancel))
-            : files.HasUnreadable || HasCutMark(log);
+            : files.HasUnreadable || files.HasCutMark();
     }
 
     public IEnumerable<OpenedFile> OldestFirst => Enumerable.Reverse(_newestFirst).Select(piece => piece.Opened);
@@ -25,13 +25,6 @@ internal sealed class JoinedLog : IDisposable
     public bool IsCut { get; }
 
     public void Dispose() => CloseFrom(0);
-
-    /// <summary>The writer makes the mark before it deletes a file, so the files must be open before this is asked.</summary>
-    private static bool HasCutMark(SandboxAddress log)
-    {
-        using var mark = SandboxFileStore.Open(log with { File = log.File + RotatingLog.CutSuffix }).File;
-        return mark is not null;
-    }
 
     private static bool IsUnchanged(OpenedFile piece, CancellationToken cancel)
     {

@@ -46,6 +46,18 @@ internal sealed class LogFiles(SandboxAddress log)
         }
     }
 
+    /// <summary>
+    /// Whether a log without a record has dropped output. The writer makes the mark before it deletes a file, so the files must be open
+    /// before this is asked.
+    /// </summary>
+    public bool HasCutMark()
+    {
+        if (Total is not null) return false;
+
+        using var mark = SandboxFileStore.Open(log with { File = log.File + RotatingLog.CutSuffix }).File;
+        return mark is not null;
+    }
+
     private static long? ReadTotal(SandboxAddress log)
     {
         using var directory = SandboxFileStore.OpenAny(log with { File = Path.GetDirectoryName(log.File)! }, out _);

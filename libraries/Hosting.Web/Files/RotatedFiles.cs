@@ -60,7 +60,8 @@ internal static class RotatedFiles
         }
 
         // A reader that starts at the first file learns whether older ones are gone.
-        return oldest is not null && new LogFiles(log).Total is not null ? oldest with { File = "first" } : oldest;
+        var files = new LogFiles(log);
+        return oldest is not null && (files.Total is not null || files.HasCutMark()) ? oldest with { File = "first" } : oldest;
     }
 
     private static FilePage? Search(SandboxAddress log, string wanted, long offset, long length)
@@ -81,7 +82,7 @@ internal static class RotatedFiles
                 newer = piece;
             }
 
-            if (newer is not null) return PageOf(newer, 0) with { HasGap = wanted != "first" };
+            if (newer is not null) return PageOf(newer, 0) with { HasGap = wanted != "first" || files.HasCutMark() };
 
             // All files are gone, but a reader must still learn what it has missed.
             return files.Total > 0 ? new FilePage(0, "") { File = "none", Position = files.Total, Total = files.Total } : null;

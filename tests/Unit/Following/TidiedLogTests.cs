@@ -62,6 +62,17 @@ public sealed class TidiedLogTests : ServedLog
         Assert.Equal("abcdefghij", await ReadAll(new LogReader(Log)));
     }
 
+    [Fact]
+    public async Task Without_a_record_the_mark_tells_a_reader_of_dropped_output()
+    {
+        Append("kept");
+        Assert.Equal("kept", await ReadAll(new LogReader(Log)));
+
+        await Run("touch stdout.cut");
+
+        Assert.Equal("[Gap]kept", await ReadAll(new LogReader(Log)));
+    }
+
     [Theory, InlineData("rm stdout*"), InlineData(": > stdout")]
     public async Task A_reader_that_has_got_everything_misses_nothing(string command)
     {
