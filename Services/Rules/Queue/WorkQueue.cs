@@ -303,7 +303,14 @@ internal sealed class WorkQueue
         {
             var isPlaced = false;
             var isUrgent = IsUrgent(earlier, _context.LowestPreemptible);
-            Guard(earlier, round.Turn, () => isPlaced = _rules.Place(RequestOf(earlier, isUrgent, seesAllFree: false), agents, round));
+            Guard(earlier, round.Turn, () =>
+            {
+                var claim = RequestOf(earlier, isUrgent, seesAllFree: false);
+                isPlaced = _rules.Place(claim, agents, round);
+
+                // It may not take victims on another's survey yet, so they are left for its own.
+                if (!isPlaced && !claim.MayPreempt) agents = [.. agents.Except(_rules.FindUseful(claim with { MayPreempt = true }, round))];
+            });
             if (isPlaced) agents = [.. agents.Intersect(_rules.FindUseful(request, round))];
             if (agents is []) return;
         }
