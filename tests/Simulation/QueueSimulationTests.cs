@@ -74,6 +74,9 @@ public sealed class QueueSimulationTests
     public void No_victim_is_taken_on_outdated_facts(int seed) => Search(seed, 1);
 
     [Fact]
+    public void Work_that_may_not_preempt_yet_keeps_its_place_for_a_hold() => Search(775, 1);
+
+    [Fact]
     public void An_agent_outlasts_turns_that_wait_for_a_stalled_registry() => Search(862, 1);
 
     [Fact, Trait("Category", "Long")]

@@ -52,6 +52,9 @@ public sealed class VolumeSimulationTests
     [Fact]
     public void A_replaced_volume_is_marked_when_its_agent_returns_with_a_new_ID() => Search(1584, 1);
 
+    [Fact]
+    public void A_restart_after_a_reboot_brings_no_task_of_the_former_boot_back() => Search(1143, 1);
+
     [Theory, MemberData(nameof(Faults))]
     public void A_planted_fault_is_found(string fault)
     {
