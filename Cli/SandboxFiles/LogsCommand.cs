@@ -138,7 +138,10 @@ internal static class LogsCommand
         FoundTask FindLatest()
         {
             var runs = ordered.FindAll(one => TaskNames.Parse(one.Task.Id)!.Value.IsRun);
-            if (service is null && runs is [.., var last]) return runs.FindLast(one => one.IsLive) ?? last;
+
+            // A job may have a service's name, and a copy that runs then wins over a run that has ended.
+            var isCopyMeant = !runs.Exists(one => one.IsLive) && ordered.Exists(one => one.IsLive);
+            if (service is null && !isCopyMeant && runs is [.., var last]) return runs.FindLast(one => one.IsLive) ?? last;
 
             return TaskFinder.One(state, task, framework);
         }

@@ -21,6 +21,16 @@ public sealed class ServiceCommandTests(LocalCluster cluster) : IClassFixture<Lo
     }
 
     [Fact]
+    public async Task Logs_takes_a_running_copy_before_the_ended_run_of_a_job_with_the_same_name()
+    {
+        await Expect(0, "service run --name=twin --instances=2 --cpus=0.01", "--command=echo copy; exec sleep 1000");
+        await Expect(0, "job run --name=twin --cpus=0.01", "--command=echo run");
+
+        await Eventually.Holds("the copy's log is shown", async () => (await Expect(0, "logs twin#1")).Printed == "copy");
+        await Expect(0, "service stop twin");
+    }
+
+    [Fact]
     public async Task A_failing_job_is_retried_and_fails_the_command()
     {
         var run = await Expect(1, "job run --name=fails --retries=1 --retry_delay=0secs", "--command=exit $MESOS_JOB_ATTEMPT");
