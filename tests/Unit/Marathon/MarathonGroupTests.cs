@@ -69,11 +69,12 @@ public sealed class MarathonGroupTests
     [Theory]
     [InlineData("'groups':[{'id':'in','apps':[],'version':'2020-01-01T00:00:00.000Z'},{'id':'bare'}]", "/g/in/a")]
     [InlineData("'groups':[{'id':'in'}],'version':'2020-01-01T00:00:00.000Z'", "/g/bare")]
-    public void A_stale_document_deletes_nothing_in_or_of_a_nested_group(string group, string spared)
+    [InlineData("'apps':[{'id':'/g/old','cmd':'x','version':'2020-01-01T00:00:00.000Z','versionInfo':{}}]", "/g/new")]
+    public void A_stale_document_deletes_nothing_that_may_be_newer(string group, string spared)
     {
         var now = new DateTimeOffset(2020, 1, 2, 0, 0, 0, TimeSpan.Zero);
-        var app = new ServiceStatus { Definition = App("'id':'/g/in/a'") with { Version = now } };
-        var tree = new GroupTree(new() { Services = [app], Groups = [new() { Id = "/g/bare", Dependencies = ["/x"] }], Version = now });
+        var apps = "/g/in/a /g/new".Split(' ').Select(id => new ServiceStatus { Definition = App($"'id':'{id}'") with { Version = now } });
+        var tree = new GroupTree(new() { Services = [.. apps], Groups = [new() { Id = "/g/bare" }], Version = now });
 
         Assert.Contains($"delete {spared},", Assert.Throws<MarathonException>(() => Put(tree, group)).Message, StringComparison.Ordinal);
     }

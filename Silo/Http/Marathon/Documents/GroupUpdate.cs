@@ -113,7 +113,15 @@ internal sealed class GroupUpdate
 
     private void ReadVersion(JsonFields group, string id)
     {
-        if (group.Node("version")?.ToString() is not { Length: > 0 } text) return;
+        if (group.Node("version")?.ToString() is not { Length: > 0 } text)
+        {
+            // A list of apps that GET has answered looks like a group. All that it tells is that it was read after their last changes.
+            var apps = group.Has("id") ? [] : group.Node("apps") as JsonArray ?? [];
+            var reports = apps.OfType<JsonObject>().Where(app => app["versionInfo"] is not null);
+            if (reports.Max(app => MarathonJson.ParseTime(app["version"]?.ToString())) is { } newest) _readAt[id] = newest;
+
+            return;
+        }
 
         if (MarathonJson.ParseTime(text) is not { } time)
         {
@@ -134,8 +142,8 @@ internal sealed class GroupUpdate
     {
         var apps = deleted.Select(app => app.Definition).Where(app => app.Version > ReadAt(app.Id)).Select(app => app.Id);
 
-        // A group has no version of its own. One without apps is there only for its dependencies.
-        var groups = omittedGroups.Where(id => _tree.Find(id) is { Dependencies: [_, ..] } && !_tree.AppsBelow(id).Any());
+        // A group has no version of its own, so without apps nothing tells its age.
+        var groups = omittedGroups.Where(id => !_tree.AppsBelow(id).Any());
         return apps.Concat(groups.Where(id => _tree.View.Version > ReadAt(id))).FirstOrDefault();
     }
 
@@ -168,7 +176,8 @@ internal sealed class GroupUpdate
         var deleted = _replacedApps.Concat(omitted.SelectMany(_tree.AppsBelow)).Where(app => !_edits.ContainsKey(app.Definition.Id));
         if (FindUnseen(deleted, omitted) is { } unseen)
         {
-            throw MarathonException.Of(ServiceRefusal.Stale, $"This would delete {unseen}, which may be newer than the group's 'version'.");
+            throw MarathonException.Of(
+                ServiceRefusal.Stale, $"This would delete {unseen}, which may be newer than the document: GET the group and change that.");
         }
 
         // An omission is too weak a reason to destroy data.
