@@ -53,12 +53,8 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         holds.Put(hold, record, turn);
         Follow(hold, plan, turn.Now);
 
-        // A survey reads agents and quota at different moments, so a dying victim can be missing from one and still count in the other.
-        if (hold.Dying.Count > 0 && round.Search.HasQuota) hold.SettlesAt = turn.Now + QuotaLag;
-
-        var isSettling = hold.Dying.Count > 0 || turn.Now < hold.SettlesAt;
+        var isSettling = FollowVictims(hold, agent, round);
         var mayKill = isInForce && !round.Search.IsOfferedToOthers(agent, record);
-        hold.Dying.IntersectWith(agent.Tasks.Select(task => task.TaskId.Value));
         if (isSettling) hold.IdleSince = null;
         else if (plan.Victims is [_, ..] && mayKill) Preempt(hold, work, plan, turn.Now);
         else if (plan.Victims is [_, ..] || plan.IsFreeNow) EndIfIdle(hold, turn);
@@ -96,6 +92,19 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
     /// <summary>Higher work takes over a hold, unless tasks were killed for that.</summary>
     public bool IsOpenTo(QueuedWork work, string agent, DateTimeOffset now) => !waiterOf(work.Key).Avoids(agent, now)
         && (holds.On(agent)?.Record is not { } hold || (hold.Priority < work.Priority && hold.Victims.IsEmpty));
+
+    /// <summary>
+    /// Returns true while the survey cannot be trusted. It reads agents and quota at different moments, so a dying victim can be missing
+    /// from one and still count in the other.
+    /// </summary>
+    private static bool FollowVictims(HoldState hold, SlaveView agent, QueueRound round)
+    {
+        var hasDying = hold.Dying.Count > 0;
+        if (hasDying && round.Search.HasQuota) hold.SettlesAt = round.Turn.Now + QuotaLag;
+
+        hold.Dying.IntersectWith(agent.Tasks.Select(task => task.TaskId.Value));
+        return hasDying || round.Turn.Now < hold.SettlesAt;
+    }
 
     private static string IdOf(SlaveView agent) => agent.Info.Id!.Value.Value;
 
