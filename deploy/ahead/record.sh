@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # deploy/ahead/record.sh SILO AGENT CLI [BENCH]: runs a cluster of the programs in these folders, with a few tasks, and puts what they loaded and compiled for it
-# beside the silo and the agent, as start.profile and, for what a silo does once its registrar answers, serve.profile: with them they start a quarter sooner. They fit these very assemblies and the .NET that ran them.
+# beside the silo and the agent, as start.profile and, for what a silo does once its registrar answers, serve.profile: with them they start sooner. They fit these very assemblies and the .NET that ran them.
 # The bench gets a start.profile for its emulated agents, in a run of its own.
 set -euo pipefail
 

@@ -41,7 +41,9 @@ internal sealed class GroupUpdate
     public static ServiceChange Put(
         GroupTree tree, string url, JsonNode? body, GroupWrite kind, Dictionary<string, ServiceDefinition>? reported = null)
     {
-        var (errors, update, id) = (new FieldErrors(), new GroupUpdate(tree, kind, reported ?? []), IdOf(body, url));
+        var errors = new FieldErrors();
+        var update = new GroupUpdate(tree, kind, reported ?? []);
+        var id = IdOf(body, url);
         var group = new JsonFields(body?.DeepClone(), "", errors);
         group.Check(group.Text("id") is null || id == url || ServiceIds.IsBelow(id, url), "id", $"must be '{url}' or below it");
         if (group.Number("scaleBy") is { } factor) update.Scale(group, id, factor, errors);
