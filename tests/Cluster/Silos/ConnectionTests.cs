@@ -59,12 +59,15 @@ public sealed class ConnectionTests
     [Fact]
     public async Task A_question_that_fails_just_before_it_is_called_off_counts_as_called_off()
     {
-        using var directory = new GatewayDirectory([new Uri($"http://{GoneAddress()}/")]);
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        using var directory = new GatewayDirectory([new Uri($"http://{silent.LocalEndpoint}/")]);
         using var cancel = new CancellationTokenSource();
         using var turns = new HeldTurns();
 
         var question = turns.Run(() => directory.Fetch(cancel.Token));
-        // It has failed, and nobody has looked at it yet.
+        // The request may fail only now: a refused connection could end the question before it waits for a turn.
+        silent.Stop();
         var next = turns.Next();
         await cancel.CancelAsync();
         for (next(); !question.IsCompleted; turns.Next()())
