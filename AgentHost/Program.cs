@@ -3,7 +3,6 @@ using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.Serialization;
 using MesosOrleans.FileTrees;
 using MesosOrleans.Flags;
-using MesosOrleans.Hosting;
 using MesosOrleans.Web;
 
 Umask.Reset();
@@ -11,11 +10,7 @@ if (args is [FetcherProgram.Word])
     return await FetcherProgram.Run();
 if (args is [RecodeProgram.Word])
     return RecodeProgram.Run();
-if (ManagedAgent.IsRunning)
-{
-    StartProfile.Begin();
-}
-else if (Profiler.IsEnabled)
+if (!ManagedAgent.IsRunning && Profiler.IsEnabled)
 {
     return ManagedAgent.Become(args, "LIBPROCESS_ENABLE_PROFILER needs the managed agent");
 }

@@ -48,7 +48,6 @@ if (args is ["restore", ..])
     return await LogCommand.Run((RestoreCommand.Flags, RestoreCommand.Run), args[1..]);
 }
 
-StartProfile.Begin();
 if (!ProgramFlags.Read(SiloFlags.Set, args, out var flags, out var exitCode))
 {
     return exitCode;

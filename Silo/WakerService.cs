@@ -1,5 +1,3 @@
-using MesosOrleans.Hosting;
-using MesosOrleans.Linux;
 using MesosOrleans.Machines;
 using MesosOrleans.Metrics;
 using MesosOrleans.Silo.Http;
@@ -23,18 +21,11 @@ internal sealed partial class WakerService(
     {
         await Started(stoppingToken);
         await Task.WhenAll(
-            Wake("registrar", WakeRegistrar, stoppingToken),
+            Wake("registrar", () => Timed("registrar", grains.Registrar().Wake()), stoppingToken),
             Wake("allocator", () => Timed("allocator", grains.Allocator().Wake()), stoppingToken),
             Wake("machines grain", () => grains.Machines().Wake(hasNews: false), stoppingToken),
             Wake("service scheduler", services.Wake, stoppingToken),
             Wake("metrics", metrics.Push, stoppingToken));
-    }
-
-    private async Task WakeRegistrar()
-    {
-        await Timed("registrar", grains.Registrar().Wake());
-        // Every first caller waits for the registrar, so its recovery is part of the start.
-        StartProfile.Serve(() => Niceness.GiveWay(Niceness.ThisThread));
     }
 
     private Task<bool> Timed(string grain, Task call) => instruments.Latency.Call(grain, Answered(call));

@@ -82,7 +82,7 @@ mesos_mark_built() {
 #   core     silo, agent and command line
 #   product  the native programs for containers
 #   tools    benchmarks, simulators and examples
-#   ahead    compiled ahead of time and with start profiles, as in a release
+#   ahead    compiled ahead of time, as in a release
 mesos_build() {
     local level="$1" stamp="$MESOS_ROOT/artifacts/.built-$1" log="$MESOS_ROOT/artifacts/build-$1.log" quick=false
     [ "$level" != core ] || quick=true
@@ -123,9 +123,7 @@ mesos_build() {
 mesos_compile_ahead() {
     [ -d "$MESOS_ROOT/artifacts/ahead/lists" ] || "$MESOS_ROOT/deploy/ahead/generics.sh" || return
     mesos_say "  compiling ahead of time"
-    "$MESOS_ROOT/deploy/ahead/compile.sh" || return
-    mesos_say "  recording start profiles"
-    "$MESOS_ROOT/deploy/ahead/record.sh" "$MESOS_ROOT"/artifacts/bin/{Silo,AgentHost,Cli,Bench}/release
+    "$MESOS_ROOT/deploy/ahead/compile.sh"
 }
 
 # mesos_cli ARGUMENTS...: the command line, already built. It replaces the shell, so call it in a subshell or in the background.

@@ -48,7 +48,6 @@ deploy/native.sh AgentHost "$folder/AgentHost/mesos-agent" "${native[@]}"
 # These steps replace assemblies in artifacts/bin, so they come after all that reads them.
 [ -n "${SKIP_GENERICS:-}" ] || deploy/ahead/generics.sh
 deploy/ahead/compile.sh "$folder"/{Silo,AgentHost,Cli}
-deploy/ahead/record.sh "$folder"/{Silo,AgentHost,Cli}
 
 cp deploy/bin/mesos "$folder/bin/mesos"
 cp -r deploy/systemd deploy/install.sh deploy/certificates.sh docs LICENSE README.md CONTRIBUTING.md SECURITY.md CHANGELOG.md "$folder"

@@ -20,16 +20,11 @@ internal sealed class GatewayPlacement : PlacementStrategy
         .Configure<GrainDirectoryOptions>(options => options.CachingStrategy = GrainDirectoryOptions.CachingStrategyType.Custom)
         .AddPlacementDirector<GatewayPlacement, Director>().Services
         .AddSingleton<PlacementStrategy, GatewayPlacement>()
-        .AddSingleton<IGrainDirectoryCache>(Places);
+        .AddSingleton(CreateCache);
 
-    private static PlaceCache Places(IServiceProvider services)
-    {
-        var membership = services.GetRequiredService<IClusterMembershipService>();
-        return new PlaceCache(
-            GrainDirectoryCacheFactory.CreateGrainDirectoryCache(services, new GrainDirectoryOptions { CacheSize = PlacesMax }),
-            services.GetRequiredService<ILocalSiloDetails>().SiloAddress,
-            () => membership.CurrentSnapshot);
-    }
+    /// <summary>Orleans's own cache, but as a service, so that <c>DirectoryCacheService</c> can correct it.</summary>
+    private static IGrainDirectoryCache CreateCache(IServiceProvider services) =>
+        GrainDirectoryCacheFactory.CreateGrainDirectoryCache(services, new GrainDirectoryOptions { CacheSize = PlacesMax });
 
     private sealed class Director([FromKeyedServices(typeof(HashBasedPlacement))] IPlacementDirector byHash) : IPlacementDirector
     {

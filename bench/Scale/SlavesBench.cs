@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
-using MesosOrleans.Hosting;
 using MesosOrleans.Protocol;
 using MesosOrleans.Scheduling;
 using MesosOrleans.Sessions;
@@ -37,8 +36,6 @@ internal static class SlavesBench
         }
         else
         {
-            // As an agent does at its start, and within the measured time.
-            StartProfile.Begin();
             PutOffCollections(count);
             connecting = isFloor
                 ? await CallOnce(silos.Masters, count, security, cancel)
@@ -46,7 +43,6 @@ internal static class SlavesBench
         }
 
         var seconds = TimeProvider.System.GetElapsedTime(begin).TotalSeconds;
-        StartProfile.End();
         var (spent, megabytes) = (silos.CpuSeconds - cpu, silos.ResidentMegabytes);
         agentsCpu = fleet?.CpuSeconds - agentsCpu;
         var after = await SiloTotals.After(silos, cancel);

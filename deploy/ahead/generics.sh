@@ -18,7 +18,7 @@ deploy/ahead/compile.sh
 
 recorded() { MESOS_RECORD_GENERICS="$scratch" DOTNET_STARTUP_HOOKS="$tool" "$@" > /dev/null; }
 bench() { recorded dotnet artifacts/bin/Bench/release/MesosOrleans.Bench.dll "$@"; }
-recorded deploy/ahead/record.sh "$MESOS_ROOT"/artifacts/bin/{Silo,AgentHost,Cli}/release
+recorded deploy/ahead/exercise.sh
 bench tasks --kind=executor --agents=1 --checkpoint --count=2000 --warm-up=200
 if compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null || command -v initdb > /dev/null; then
     bench slaves --count=2000 --replicas=3

@@ -21,7 +21,6 @@ public static class ProcessHost
             return;
         }
 
-        await using var ending = lifetime.ApplicationStopping.Register(StartProfile.End);
         await host.WaitForShutdownAsync();
     }
 }

@@ -8,9 +8,6 @@ internal static partial class Niceness
     /// <summary>So much nicer than the process: a tenth of the weight, with which the work still ends when no processor is idle.</summary>
     public const int Nicer = 10;
 
-    /// <summary>In place of the caller's number.</summary>
-    public const int ThisThread = 0;
-
     /// <summary>PRIO_PROCESS, which Linux applies to one thread.</summary>
     private const int OneThread = 0;
 

@@ -70,28 +70,6 @@ public sealed class CollectorServiceTests
         Assert.All(Threads().Where(thread => thread.Name != CollectorService.ThreadName), thread => Assert.Equal(usual, thread.Nice));
     }
 
-    [Fact]
-    public async Task A_thread_that_gives_way_hands_that_on_to_those_that_it_starts_and_to_no_other()
-    {
-        const string Name = "heir";
-        var usual = Threads().Single(thread => thread.Id == Environment.ProcessId).Nice;
-        List<(int Id, int Nice, string Name)> seen = [];
-        var first = new Thread(() =>
-        {
-            Niceness.GiveWay(Niceness.ThisThread);
-            var heir = new Thread(() => seen = Threads()) { Name = Name };
-            heir.Start();
-            heir.Join();
-        });
-        first.Start();
-        first.Join();
-
-        Assert.Equal(Math.Min(usual + Niceness.Nicer, NicestOfLinux), seen.Single(thread => thread.Name == Name).Nice);
-        Assert.Equal(usual, seen.Single(thread => thread.Id == Environment.ProcessId).Nice);
-        // The other tests count such threads.
-        await Eventually.Holds("both have ended", () => Threads().All(thread => thread.Nice == usual || thread.Name == CollectorService.ThreadName));
-    }
-
     private static List<(int Id, int Nice, string Name)> Threads()
     {
         // Of the fields after the name (proc_pid_stat(5)).

@@ -13,7 +13,7 @@ internal static class UnknownVariables
         "SLAVE_ID", "SLAVE_PID", "SUBSCRIPTION_BACKOFF_MAX", "TASK_ID", "USER", "WORK_DIRECTORY", "ALLOCATION_ROLE",
 
         // Our own programs and scripts read these.
-        "BRANCH", "COMMIT", "EXIT_WITH_STDIN", "HOME", "PASS_TO_TASKS", "PASS_TO_TOOLS", "RECORD_GENERICS", "RECORD_START", "ROOT", "TAG",
+        "BRANCH", "COMMIT", "EXIT_WITH_STDIN", "HOME", "PASS_TO_TASKS", "PASS_TO_TOOLS", "RECORD_GENERICS", "ROOT", "TAG",
     ];
 
     /// <param name="set">The program's flags.</param>
