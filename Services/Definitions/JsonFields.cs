@@ -35,6 +35,12 @@ internal sealed class JsonFields
         return _object[name];
     }
 
+    /// <summary>Returns a field without counting it as read.</summary>
+    public JsonNode? Peek(string name) => _object[name];
+
+    /// <summary>Whether the object has the field, even as null.</summary>
+    public bool Mentions(string name) => _object.ContainsKey(name);
+
     /// <summary>Adds copies of the fields that the object does not name. A field that is null counts as named.</summary>
     public void AddMissing(IEnumerable<KeyValuePair<string, JsonNode?>> fields)
     {

@@ -9,6 +9,9 @@ internal static class RolloutFields
     public static double DefaultDeadline(ServiceDefinition app) => 600 + app.Update.MinHealthySeconds
         + app.HealthChecks.Select(check => Math.Max(check.GracePeriodSeconds, check.DelaySeconds + check.IntervalSeconds)).Append(0).Max();
 
+    public static bool IsDefault(ServiceDefinition app) =>
+        app.Update is { Canaries: 0, AutoRevert: true, MinHealthySeconds: 0 } && app.Update.DeadlineSeconds == DefaultDeadline(app);
+
     public static ServiceDefinition Read(DefinitionSource source, ServiceDefinition service)
     {
         var rollout = source.Json.Object("rollout");

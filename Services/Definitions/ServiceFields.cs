@@ -46,6 +46,18 @@ internal static class ServiceFields
         return Table.Write(json, service);
     }
 
+    /// <summary>The names of the fields that differ from their defaults.</summary>
+    public static List<string> ChosenNames(ServiceDefinition service)
+    {
+        var json = Write([], service);
+        if (!service.EveryAgent) json.Remove("everyAgent");
+        if (RolloutFields.IsDefault(service)) json.Remove("rollout");
+
+        return [.. json.Select(field => field.Key)];
+    }
+
+    public static bool IsLive(string name) => Array.Exists(Live, field => field.Name == name);
+
     /// <summary>The rules that involve several fields.</summary>
     private static void Validate(JsonFields json, ServiceDefinition service)
     {

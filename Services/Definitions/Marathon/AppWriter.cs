@@ -8,9 +8,13 @@ namespace MesosOrleans.Services.Definitions;
 internal static class AppWriter
 {
     /// <summary>Marathon's routes leave out our <paramref name="extras"/>, because marathon-python fails on unknown fields.</summary>
-    public static JsonObject Write(ServiceDefinition app, bool extras = false) => WriteSettings(app, extras).With(
-        ("version", Time(app.Version)),
-        ("versionInfo", Fields(("lastScalingAt", Time(app.LastScalingAt)), ("lastConfigChangeAt", Time(app.ConfigVersion)))));
+    public static JsonObject Write(ServiceDefinition app, bool extras = false)
+    {
+        var json = WriteSettings(app, extras).With(
+            ("version", Time(app.Version)),
+            ("versionInfo", Fields(("lastScalingAt", Time(app.LastScalingAt)), ("lastConfigChangeAt", Time(app.ConfigVersion)))));
+        return extras || app.IsPod || app.IsRecovered ? json : HiddenFieldsLabel.AddTo(json, app);
+    }
 
     /// <summary>Only the fields that a user sets. A pod has its own spelling.</summary>
     public static JsonObject WriteSettings(ServiceDefinition app, bool extras = true)

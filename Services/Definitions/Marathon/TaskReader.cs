@@ -41,7 +41,7 @@ internal static class TaskReader
             Env = ReadEnvironment(app, app, "env", allowsTemplates: true),
             Templates = TemplateFields.Read(app),
             Secrets = SecretAliases.Read(app),
-            Labels = ReadLabels(app),
+            Labels = ReadLabels(app).RemoveAll(label => label.Key == HiddenFieldsLabel.Name),
             User = app.NonEmptyText("user"),
             Role = role,
             AcceptedResourceRoles = accepted,

@@ -65,7 +65,7 @@ internal sealed class AppRoutes(MarathonRequest request)
             var isMixed = stored is not null && !PodReader.IsPod(update) && AppUpdate.MixesVersions(stored, given);
             given.Check(!isMixed, "version", "must be given alone to go back to it: make the other changes afterwards");
             var version = given.Names.Except(["id"]).SequenceEqual(["version"]) ? given.Text("version") : null;
-            var whole = version is not null ? await SettingsOf(id, version, stored) : await Complete(update, stored, partial, isPod);
+            var whole = version is not null ? await SettingsOf(id, version, stored) : await Complete(update, given, stored);
             var fields = new JsonFields(whole.With(("id", id)), path, errors);
             edits[id] = AppUpdate.Edit(stored, AppReader.ReadAppOrPod(fields, isPod ?? PodReader.IsPod(whole)));
             size.Add(edits[id].Definition!);
@@ -81,19 +81,24 @@ internal sealed class AppRoutes(MarathonRequest request)
             return AppWriter.WriteSettings(target.WithLiveSettingsOf(stored ?? target));
         }
 
+        async Task<JsonObject> Complete(JsonObject update, JsonFields given, ServiceDefinition? stored)
+        {
+            var basis = stored is null ? null : await ReportedVersions.OfApp(request, update, stored);
+            HiddenFieldsLabel.Validate(given, basis);
+            return AddOmitted(update, basis, partial, isPod);
+        }
+
         string IdOf(JsonNode? app) => url ?? ServiceIds.Resolve((app as JsonObject)?["id"]?.ToString() ?? "");
     }
 
     /// <summary>Adds what the update leaves as it is.</summary>
-    private async Task<JsonObject> Complete(JsonObject update, ServiceDefinition? stored, bool partial, bool? isPod)
+    private static JsonObject AddOmitted(JsonObject update, ServiceDefinition? basis, bool partial, bool? isPod)
     {
         var whole = update.DeepClone().AsObject();
-        if (stored is null) return whole;
-
-        var given = new JsonFields(whole, "", new());
-        var basis = await ReportedVersions.OfApp(request, update, stored);
+        if (basis is null) return whole;
         if (partial) return AppUpdate.Merge(basis, update);
 
+        var given = new JsonFields(whole, "", new());
         var keepsHidden = isPod is false ? !AppUpdate.IsFullReport(given) : AppUpdate.IsMarathonsReport(given);
         if (keepsHidden) given.AddMissing(AppUpdate.HiddenFields(basis));
 

@@ -91,6 +91,27 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         await _api.Expect(200, $"DELETE groups/old-{name}");
     }
 
+    [Theory]
+    [InlineData("a", "PUT apps/gone-a/x", "APP"), InlineData("b", "POST apps", "APP"), InlineData("c", "POST services", "{'app':APP}")]
+    [InlineData("d", "PUT groups/gone-d", "{'apps':[APP]}")]
+    public async Task An_answer_does_not_bring_back_a_deleted_app_without_its_hidden_fields(string name, string route, string body)
+    {
+        var path = $"apps/gone-{name}/x";
+        await _api.Expect(201, $"PUT {path}", "{'cmd':'cat f','instances':0,'files':[{'path':'f','content':'1'}],'priority':-3}");
+        var answer = (await _api.Get(path))["app"]!;
+        await _api.Expect(200, $"DELETE {path}");
+
+        var refusal = await _api.Expect(422, route, body.Replace("APP", answer.ToJsonString(), StringComparison.Ordinal));
+
+        Assert.Contains("leaves out files, priority", refusal.ToJsonString(), StringComparison.Ordinal);
+        await _api.Expect(404, $"GET {path}");
+        answer["files"] = null;
+        answer["priority"] = -3;
+        await _api.Expect(201, $"PUT {path}?force=true", answer.ToJsonString());
+        Assert.Empty((await _api.Get($"services/gone-{name}/x"))["labels"]!.AsObject());
+        await _api.Expect(200, $"DELETE groups/gone-{name}?force=true");
+    }
+
     [Fact]
     public async Task A_deployment_locks_its_app_until_it_is_forced_or_undone()
     {

@@ -47,7 +47,8 @@ internal static class AppUpdate
     }
 
     /// <summary>Whether the app was read from a route that leaves out the <see cref="HiddenFields"/>.</summary>
-    public static bool IsMarathonsReport(JsonFields app) => app.Names.Contains("versionInfo") && !IsFullReport(app);
+    public static bool IsMarathonsReport(JsonFields app) =>
+        HiddenFieldsLabel.IsIn(app) || (app.Names.Contains("versionInfo") && !IsFullReport(app));
 
     /// <summary>Whether the app was read with all its fields. Such an answer always has these two of ours.</summary>
     public static bool IsFullReport(JsonFields app) => ReportFields.All(app.Names.Contains);

@@ -93,12 +93,7 @@ internal sealed class GroupUpdate
         var (apps, pods) = (group.Objects("apps"), group.Objects("pods"));
         foreach (var fields in apps.Concat(pods))
         {
-            var keepsHidden = _kind == GroupWrite.Marathon || AppUpdate.IsMarathonsReport(fields);
-            if (keepsHidden && !AppUpdate.IsFullReport(fields) && !pods.Contains(fields) && fields.NonEmptyText("id") is { } name)
-            {
-                var appId = ServiceIds.Resolve(name, id);
-                fields.AddMissing(AppUpdate.HiddenFields(_reported.GetValueOrDefault(appId) ?? _stored.GetValueOrDefault(appId)));
-            }
+            if (!pods.Contains(fields)) AddHiddenFields(fields, id);
 
             var app = AppReader.ReadAppOrPod(fields, pods.Contains(fields), id);
             _size.Add(app);
@@ -111,6 +106,17 @@ internal sealed class GroupUpdate
             child.Check(ServiceIds.IsBelow(childId, id), "id", $"must be below the group '{id}'");
             Read(child, childId);
         }
+    }
+
+    private void AddHiddenFields(JsonFields app, string group)
+    {
+        if (app.NonEmptyText("id") is not { } name) return;
+
+        var id = ServiceIds.Resolve(name, group);
+        var basis = _reported.GetValueOrDefault(id) ?? _stored.GetValueOrDefault(id);
+        HiddenFieldsLabel.Validate(app, basis);
+        var keepsHidden = _kind == GroupWrite.Marathon || AppUpdate.IsMarathonsReport(app);
+        if (keepsHidden && !AppUpdate.IsFullReport(app)) app.AddMissing(AppUpdate.HiddenFields(basis));
     }
 
     private void ReadVersion(JsonFields group, string id)
