@@ -57,9 +57,12 @@ internal static class AgentHosting
             MaxGrace = flags.Get(AgentFlags.MaxShutdownGracePeriod),
         };
         CheckpointCodecStore.Prepare();
+        var secretsError = flags.IsGiven(AgentFlags.SecretsDir) ? SecretPlace.Validate(flags.Get(AgentFlags.SecretsDir)) : null;
         flags = SecretPlace.WithDefault(AgentDirectories.WithDefault(flags));
         try
         {
+            if (secretsError is not null) throw new WorkDirectoryException(secretsError);
+
             var adoption = new AdoptionCommand(flags);
             adoption.ValidateDirectories();
             var gpus = GpuInventory.Open(flags);

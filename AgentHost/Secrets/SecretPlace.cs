@@ -20,7 +20,11 @@ internal static class SecretPlace
         return isUsable ? flags : flags.With(AgentFlags.SecretsDir, SharedMemory);
     }
 
-    public static bool IsInMemory(string path) =>
+    /// <summary>Returns why the directory cannot hold secrets, or null.</summary>
+    public static string? Validate(string path) =>
+        IsInMemory(path) ? null : $"--secrets_dir={path} is not a directory in memory; name an existing one on a tmpfs";
+
+    private static bool IsInMemory(string path) =>
         Directory.Exists(path) && new DriveInfo(path).DriveFormat is "tmpfs" or "ramfs" or "udev" or "devtmpfs";
 
     /// <summary>Makes a vault's directory. Debian's <c>/run</c> runs no programs, and a file with a secret may be a script.</summary>

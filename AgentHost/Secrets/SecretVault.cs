@@ -92,10 +92,7 @@ internal sealed class SecretVault(string parent, string pointerFile, FailureInst
 
     private string CreateRoot()
     {
-        if (!SecretPlace.IsInMemory(parent))
-        {
-            throw new IOException($"--secrets_dir={parent} is not a directory in memory; name an existing one on a tmpfs");
-        }
+        if (SecretPlace.Validate(parent) is { } error) throw new IOException(error);
 
         var root = Path.Combine(_parent, $"mesos-secrets-{Guid.NewGuid():N}");
         string[] roots = [.. _roots.Where(IsOwn), root];
