@@ -2,6 +2,7 @@ using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.Connection;
 using MesosOrleans.Flags;
 using MesosOrleans.Libprocess;
+using MesosOrleans.Protocol.Libprocess;
 
 namespace MesosOrleans.AgentHost.Libprocess;
 
@@ -18,8 +19,14 @@ internal static class LibprocessHosting
         }
 
         // Executors run on this machine and get no certificate, so they may use plain text.
+        var options = new LibprocessOptions(isEnabled, tls)
+        {
+            Downgrades = true,
+            PublicMessages = ExecutorDriverEndpoint.Messages,
+            KeyedMessages = [TaskMessages.FrameworkToExecutor.Name],
+        };
         return services
-            .AddSingleton(new LibprocessOptions(isEnabled, tls) { Downgrades = true, PublicMessages = ExecutorDriverEndpoint.Messages })
+            .AddSingleton(options)
             .AddSingleton<LibprocessTransport>()
             .AddSingleton<ExecutorPidStore>()
             .AddSingleton<SchedulerDriverEndpoint>()

@@ -12,7 +12,7 @@ internal sealed class SchedulerDriverEndpoint(LibprocessTransport transport, Age
     public void Map() => transport.Handle(ExecutorDriverEndpoint.Actor, TaskMessages.FrameworkToExecutor, async (sender, message) =>
     {
         if (agent.Session?.MachineLine is not var (masters, slave, _)
-            || !await masters.IsDriver(slave, message.FrameworkId, $"{sender.Pid}", $"{sender.Source}"))
+            || !await masters.IsDriver(slave, message.FrameworkId, $"{sender.Pid}", $"{sender.Source}", sender.Key))
             throw new MessageException($"the masters do not confirm the sender as the driver of framework {message.FrameworkId}");
 
         ((IAgentWork)executors).Message(message.FrameworkId, message.ExecutorId, message.Data);

@@ -95,7 +95,7 @@ internal sealed record ClaimRequest(
 [GenerateSerializer, Immutable, Alias("mesos.DriverCheckRequest")]
 internal sealed record DriverCheckRequest(
     [property: Id(0)] SlaveId Slave, [property: Id(1)] FrameworkId Framework, [property: Id(2)] string Pid,
-    [property: Id(3)] string Source);
+    [property: Id(3)] string Source, [property: Id(4)] string? Key);
 
 [GenerateSerializer, Immutable, Alias("mesos.DeliverRequest")]
 internal sealed record DeliverRequest([property: Id(0)] Epoch Epoch, [property: Id(1)] Batch<AgentCommand> Commands);

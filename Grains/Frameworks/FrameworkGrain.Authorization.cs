@@ -6,8 +6,8 @@ namespace MesosOrleans.Frameworks;
 /// <summary>The calls that other principals make about the framework.</summary>
 internal sealed partial class FrameworkGrain
 {
-    Task<bool> IInternalFrameworkGrain.IsDriver(string pid, string source) =>
-        Task.FromResult(_state.State.Driver?.IsSender(pid, source) == true);
+    Task<bool> IInternalFrameworkGrain.IsDriver(string pid, string source, string? key) =>
+        Task.FromResult(_state.State.Driver is { } driver && (key is null ? driver.IsSender(pid, source) : driver.HasKey(key)));
 
     Task<string?> IInternalFrameworkGrain.HiddenBy(TaskSummary task, string principal) =>
         Task.FromResult(_access.HiddenBy(task, principal));

@@ -21,7 +21,7 @@ internal interface IInternalFrameworkGrain : IGrainWithStringKey
 
     /// <summary>Whether a message with this PID from this address is from the framework's registered driver.</summary>
     [Alias("IsDriver"), AlwaysInterleave]
-    Task<bool> IsDriver(string pid, string source);
+    Task<bool> IsDriver(string pid, string source, string? key);
 
     /// <summary>The ACL action that hides the task from the principal, or null. Only this grain knows the framework's user.</summary>
     [Alias("HiddenBy")]

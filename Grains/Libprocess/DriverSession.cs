@@ -173,6 +173,9 @@ internal sealed partial class DriverSession(
 
     private async Task<string?> Subscribe(DriverState driver, FrameworkInfo info, DriverRegistration? registration)
     {
+        // A driver keeps the PIDs of its former offers, so its key must outlast a change of leader.
+        var formerKey = store.State.Driver?.Pid == driver.Pid ? store.State.Driver.MessageKey : null;
+        driver = driver with { MessageKey = formerKey ?? RandomNumberGenerator.GetHexString(32) };
         var offers = IsLinkedTo(driver) ? machine.Describe(info).Offers : [];
         var former = store.State.Driver?.Pid == driver.Pid ? await ledger.Recall(store.State.Epoch) : new();
         var observer = new DriverObserver(driver, info, _self, ledger, time);

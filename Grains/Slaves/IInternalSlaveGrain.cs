@@ -56,7 +56,7 @@ internal interface IInternalSlaveGrain : IGrainWithStringKey
 
     /// <summary>Tells the agent who may send framework messages to it directly.</summary>
     [Alias("IsDriver"), AlwaysInterleave, CallableBy(Callers.Slaves)]
-    Task<bool> IsDriver(FrameworkId framework, string pid, string source);
+    Task<bool> IsDriver(FrameworkId framework, string pid, string source, string? key);
 
     /// <summary>It is harmless to repeat. It waits for the registry, so the grain's other calls must go on meanwhile.</summary>
     [Alias("ChangeClaim"), AlwaysInterleave, CallableBy(Callers.Slaves)]

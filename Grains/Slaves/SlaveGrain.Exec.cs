@@ -12,9 +12,9 @@ internal sealed partial class SlaveGrain
 {
     private ExecTickets Tickets => field ??= new();
 
-    async Task<bool> IInternalSlaveGrain.IsDriver(FrameworkId framework, string pid, string source) =>
+    async Task<bool> IInternalSlaveGrain.IsDriver(FrameworkId framework, string pid, string source, string? key) =>
         Machine?.Users.Contains(framework) == true && Machine.Foreign?.IsIsolated(framework) != true
-        && await GrainFactory.InternalFramework(framework).IsDriver(pid, source);
+        && await GrainFactory.InternalFramework(framework).IsDriver(pid, source, key);
 
     Task<string?> IInternalSlaveGrain.IssueTicket(string principal)
     {

@@ -1,5 +1,6 @@
 using MesosOrleans.Frameworks;
 using MesosOrleans.Http.Schedulers;
+using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 using MesosOrleans.Protocol.Libprocess;
 
@@ -8,8 +9,7 @@ namespace MesosOrleans.Silo.Libprocess;
 /// <summary>Translates the events of the v1 API into the messages that scheduler drivers of every release take.</summary>
 /// <param name="scheme">Of the agents' HTTP.</param>
 /// <param name="masterMoves">Drivers may later detect the master at another address.</param>
-/// <param name="agentsKnowDrivers">An agent can tell a driver's message from a stranger's.</param>
-internal sealed class DriverEvents(string scheme, bool masterMoves, bool agentsKnowDrivers)
+internal sealed class DriverEvents(string scheme, bool masterMoves)
 {
     /// <summary>Returns null for what drivers have no callback for: inverse offers and operation feedback.</summary>
     public (string Name, byte[] Body)? Of(SchedulerEvent happening, DriverState driver, FrameworkInfo framework)
@@ -17,8 +17,8 @@ internal sealed class DriverEvents(string scheme, bool masterMoves, bool agentsK
         var id = framework.Id!.Value;
         return new SchedulerEvents(framework, scheme).Of(happening) switch
         {
-            { Offers.Offers: var offers } =>
-                Encode(SchedulerMessages.ResourceOffers, new() { Offers = offers, Pids = [.. offers.Select(one => PidOf(one, driver))] }),
+            { Offers.Offers: var offers } when happening is SchedulerEvent.OffersMade made =>
+                Encode(SchedulerMessages.ResourceOffers, new() { Offers = offers, Pids = [.. PidsOf(made, offers, driver)] }),
             { Rescind: { } rescind } => Encode(SchedulerMessages.RescindResourceOffer, rescind),
             { Update.Status: var status } => Encode(TaskMessages.StatusUpdate, UpdateOf(status, id, driver)),
             { Message: { } it } => Encode(TaskMessages.ExecutorToFramework, new(it.SlaveId, id, it.ExecutorId, it.Data)),
@@ -31,11 +31,21 @@ internal sealed class DriverEvents(string scheme, bool masterMoves, bool agentsK
     }
 
     // A driver sends its framework messages to this PID, and keeps it across leaders. So it must not be that of a master that can move.
-    // With an empty one, a driver sends them to its current master (Mesos, src/sched/sched.cpp, sendFrameworkMessage).
-    private string PidOf(OfferMessage offer, DriverState driver)
+    private IEnumerable<string> PidsOf(SchedulerEvent.OffersMade made, IEnumerable<OfferMessage> offers, DriverState driver)
     {
-        if (!masterMoves) return driver.MasterPid;
-        return agentsKnowDrivers && offer.Url?.Address is { } agent ? $"slave(1)@{agent.Ip ?? agent.Hostname}:{agent.Port}" : "";
+        var mesosAgents = made.Offers.Where(offer => offer.IsOfMesosAgent).Select(offer => offer.SlaveId).ToHashSet();
+        foreach (var offer in offers)
+        {
+            if (!masterMoves || offer.Url?.Address is not { } agent)
+            {
+                yield return driver.MasterPid;
+                continue;
+            }
+
+            // A driver closes its connection to an agent at once, so only the key can tell the agent who has sent a message.
+            var actor = mesosAgents.Contains(offer.SlaveId) ? "slave(1)" : $"slave(1){Sender.KeySeparator}{driver.MessageKey}";
+            yield return $"{actor}@{agent.Ip ?? agent.Hostname}:{agent.Port}";
+        }
     }
 
     private static StatusUpdateMessage UpdateOf(TaskStatusMessage status, FrameworkId framework, DriverState driver)

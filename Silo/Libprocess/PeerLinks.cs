@@ -6,19 +6,15 @@ using MesosOrleans.Http;
 using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 using MesosOrleans.Protocol.Libprocess;
-using MesosOrleans.Web;
 
 namespace MesosOrleans.Silo.Libprocess;
 
 internal sealed class PeerLinks(
     LibprocessTransport transport, AuthenticationSettings authentication, CredentialsSource credentials, SiloFacts silo, FlagValues flags,
-    IClusterMembershipService membership, OwnerGuard guard) : IPeerLinks
+    IClusterMembershipService membership) : IPeerLinks
 {
-    // A driver closes its connection to an agent at once, so an agent on loopback could not tell its user.
-    private readonly DriverEvents _events = new(
-        silo.Scheme,
-        masterMoves: flags.Get(ZooKeeperFlags.Url) is not null && flags.Get(LibprocessFlags.Address) is null,
-        agentsKnowDrivers: !guard.IsOn && transport.Options.Networks.Count == 0);
+    private readonly DriverEvents _events =
+        new(silo.Scheme, masterMoves: flags.Get(ZooKeeperFlags.Url) is not null && flags.Get(LibprocessFlags.Address) is null);
 
     public long MembershipVersion => membership.CurrentSnapshot.Version.Value;
 

@@ -43,7 +43,8 @@ internal sealed class AgentRelay(LinkAddress address, LinkChannel channel, LinkI
         .On(LinkProtocol.ChangeClaim, Relayed<ClaimRequest, ClaimAnswer>(
             (relay, request) => relay.Grains.InternalSlave(request.Slave).ChangeClaim(request.Epoch, request.Change, request.Claim)))
         .On(LinkProtocol.IsDriver, Relayed<DriverCheckRequest, bool>(
-            (relay, request) => relay.Grains.InternalSlave(request.Slave).IsDriver(request.Framework, request.Pid, request.Source)));
+            (relay, request) => relay.Grains.InternalSlave(request.Slave)
+                .IsDriver(request.Framework, request.Pid, request.Source, request.Key)));
 
     private readonly NodeRecordCache _node = new();
 

@@ -108,8 +108,8 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
     public Task<ClaimAnswer> ChangeClaim(SlaveId slave, Epoch epoch, ClaimChange change, CsiClaim claim) =>
         channel.Call(LinkProtocol.ChangeClaim, new(slave, epoch, change, claim));
 
-    public Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source) =>
-        channel.Call(LinkProtocol.IsDriver, new(slave, framework, pid, source));
+    public Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source, string? key) =>
+        channel.Call(LinkProtocol.IsDriver, new(slave, framework, pid, source, key));
 
     /// <summary>Receives until the link closes.</summary>
     public async Task Receive()

@@ -29,5 +29,5 @@ internal interface IMasterCalls
 
     Task<ClaimAnswer> ChangeClaim(SlaveId slave, Epoch epoch, ClaimChange change, CsiClaim claim);
 
-    Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source);
+    Task<bool> IsDriver(SlaveId slave, FrameworkId framework, string pid, string source, string? key);
 }

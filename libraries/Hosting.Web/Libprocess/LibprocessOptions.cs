@@ -18,5 +18,8 @@ internal sealed record LibprocessOptions(bool IsEnabled, TlsIdentity? Tls)
     /// <summary>The names of the messages that any user may send, because their handlers check the sender.</summary>
     public IReadOnlyList<string> PublicMessages { get; init; } = [];
 
+    /// <summary>The names of the messages that anybody may send with a <see cref="Sender.Key"/>. They get no reply.</summary>
+    public IReadOnlyList<string> KeyedMessages { get; init; } = [];
+
     public long MaxMessageBytes { get; init; } = DefaultMaxMessageBytes;
 }

@@ -84,17 +84,25 @@ internal sealed partial class LibprocessTransport(
 
     public async ValueTask<HttpStatusCode> Dispatch(Sender sender, MessageHead head, ReadOnlyMemory<byte>? body)
     {
-        if (!options.PublicMessages.Contains(head.Name) && guard.ValidateClient(sender.Socket) is { } stranger)
+        if (FindKey(head) is { } key)
         {
-            return Drop(HttpStatusCode.Forbidden, stranger);
+            sender = sender with { Key = key };
+            head = head with { To = head.To[..^(key.Length + 1)] };
         }
-
-        if (sender.Pid.UnresolvedHost is not null) sender = sender with { Pid = await Resolve(sender.Source, sender.Pid) };
-        if (!MayConnect(sender.Source, sender.Pid))
+        else
         {
-            return Drop(HttpStatusCode.Forbidden, options.IsEnabled
-                ? $"the sender names another address than its own; set its LIBPROCESS_IP, or a silo's --{LibprocessFlags.Networks.Name}"
-                : $"programs built on libmesos are not served; start this process with --{LibprocessFlags.Enabled.Name}");
+            if (!options.PublicMessages.Contains(head.Name) && guard.ValidateClient(sender.Socket) is { } stranger)
+            {
+                return Drop(HttpStatusCode.Forbidden, stranger);
+            }
+
+            if (sender.Pid.UnresolvedHost is not null) sender = sender with { Pid = await Resolve(sender.Source, sender.Pid) };
+            if (!MayConnect(sender.Source, sender.Pid))
+            {
+                return Drop(HttpStatusCode.Forbidden, options.IsEnabled
+                    ? $"the sender names another address than its own; set its LIBPROCESS_IP, or a silo's --{LibprocessFlags.Networks.Name}"
+                    : $"programs built on libmesos are not served; start this process with --{LibprocessFlags.Enabled.Name}");
+            }
         }
 
         if (!_handlers.TryGetValue((head.To, head.Name), out var handler))
@@ -126,6 +134,10 @@ internal sealed partial class LibprocessTransport(
             return status;
         }
     }
+
+    /// <summary>Returns the key in the receiver's name, or null if there is none or the message takes none.</summary>
+    public string? FindKey(MessageHead head) =>
+        options.IsEnabled && options.KeyedMessages.Contains(head.Name) && head.To.Split(Sender.KeySeparator) is [_, var key] ? key : null;
 
     private static ByteBudget NewBudget(LibprocessOptions options) => new(8 * options.MaxMessageBytes, 32 * options.MaxMessageBytes);
 

@@ -115,7 +115,7 @@ internal sealed class PortSharing(LibprocessTransport transport, TimeProvider ti
     {
         using var body = new MemoryStream();
         head = head with { From = await transport.Resolve(source, head.From) };
-        if (transport.MayConnect(source, head.From))
+        if (transport.MayConnect(source, head.From) || transport.FindKey(head) is not null)
         {
             await http.Request.Body.CopyToAsync(body, http.RequestAborted);
         }

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text;
+using MesosOrleans.Libprocess;
 using MesosOrleans.Protocol;
 using MesosOrleans.Protocol.Libprocess;
 using MesosOrleans.Tests.Support;
@@ -149,36 +151,48 @@ public sealed class ForeignDriverTests : IDisposable
     [Fact]
     public async Task With_ZooKeeper_an_offer_names_its_agent_which_takes_messages_only_from_the_driver()
     {
-        await using var cluster = await TestCluster.Start(1, "--insecure", $"--zk=zk://127.0.0.1:{FreePorts.Next()}/mesos");
+        await using var cluster = await TestCluster.Start(1, $"--zk=zk://127.0.0.1:{FreePorts.Next()}/mesos");
         await using var driver = new TestDriver(cluster.Master);
         await driver.Register();
         var offers = await driver.Peer.Receive(SchedulerMessages.ResourceOffers);
-        var (offer, agent) = (offers.Offers[0], $"127.0.0.1:{offers.Offers[0].Url!.Address.Port}");
-        Assert.Equal([$"slave(1)@{agent}"], offers.Pids);
+        var offer = offers.Offers[0];
+        var agent = Pid.Parse(Assert.Single(offers.Pids));
+        Assert.Equal($"127.0.0.1:{offer.Url!.Address.Port}", $"{agent.Endpoint}");
         await driver.Launch(offer, TestFramework.OfExecutor("t", DriverTests.Executor, ""));
         var executor = (await driver.Reaches("t", ToldState.Running)).Update.ExecutorId!.Value;
+        var own = $"{driver.Peer.Pid.Id}@localhost:{driver.Peer.Pid.Endpoint.Port}";
 
-        Assert.Equal(HttpStatusCode.BadRequest, await Send("stranger@127.0.0.1:1", "no"u8.ToArray()));
-        Assert.Equal(HttpStatusCode.Accepted, await Send($"{driver.Peer.Pid.Id}@localhost:{driver.Peer.Pid.Endpoint.Port}", [.. "hi"u8]));
+        Assert.Equal(HttpStatusCode.BadRequest, await Send("stranger@127.0.0.1:1", "slave(1)", "no"));
+        Assert.Equal(HttpStatusCode.BadRequest, await Send(own, "slave(1)~guessed", "no"));
+        Assert.Equal(HttpStatusCode.BadRequest, await Send(own, "slave(1)~", "no"));
+        Assert.Equal(HttpStatusCode.Accepted, await Send(own, "slave(1)", "hi"));
         Assert.Equal("echo hi"u8.ToArray(), (await driver.Peer.Receive(TaskMessages.ExecutorToFramework)).Data);
 
-        async Task<HttpStatusCode> Send(string from, byte[] data)
+        // Behind a NAT, a driver names another address than the one that its message comes from.
+        Assert.Equal(HttpStatusCode.Accepted, await Send($"{driver.Peer.Pid.Id}@192.0.2.1:1", agent.Id, "far"));
+        Assert.Equal("echo far"u8.ToArray(), (await driver.Peer.Receive(TaskMessages.ExecutorToFramework)).Data);
+
+        async Task<HttpStatusCode> Send(string from, string actor, string text)
         {
             var type = TaskMessages.FrameworkToExecutor;
             using var http = new HttpClient { DefaultRequestHeaders = { { "Libprocess-From", from } } };
-            using var body = new ByteArrayContent(type.Write(new(offer.SlaveId, driver.Id, executor, [.. data])));
-            return (await http.PostAsync(new Uri($"http://{agent}/slave(1)/{type.Name}"), body)).StatusCode;
+            using var body = new ByteArrayContent(type.Write(new(offer.SlaveId, driver.Id, executor, [.. Encoding.UTF8.GetBytes(text)])));
+            return (await http.PostAsync(new Uri($"http://{agent.Endpoint}/{actor}/{type.Name}"), body)).StatusCode;
         }
     }
 
     [Fact]
-    public async Task With_ZooKeeper_and_no_logins_an_offer_names_no_address_that_a_driver_would_keep()
+    public async Task With_ZooKeeper_the_pids_of_a_drivers_offers_stay_valid_when_it_registers_again()
     {
         await using var cluster = await TestCluster.Start(1, $"--zk=zk://127.0.0.1:{FreePorts.Next()}/mesos");
         await using var driver = new TestDriver(cluster.Master);
         await driver.Register();
+        var before = await driver.Peer.Receive(SchedulerMessages.ResourceOffers);
 
-        Assert.Equal([""], (await driver.Peer.Receive(SchedulerMessages.ResourceOffers)).Pids);
+        await driver.Subscribe(TestDriver.Plain with { Id = driver.Id });
+
+        var after = await driver.Peer.Receive(SchedulerMessages.ResourceOffers);
+        Assert.Equal<string>(before.Pids, after.Pids);
     }
 
     private static async Task Run(params string[] words)

@@ -37,7 +37,7 @@ public sealed class LinkAccessTests(GuardedCluster guarded)
             () => calls.ReportMachine(slave, Epoch.None, new()),
             () => calls.PullRoutes(slave, Epoch.None, new(default, [], false, []), null!),
             () => calls.AuthorizeExec(slave, new() { User = "root" }),
-            () => calls.IsDriver(slave, new("f"), "pid", "source"),
+            () => calls.IsDriver(slave, new("f"), "pid", "source", key: null),
         ];
 
         foreach (var attempt in attempts)
