@@ -59,6 +59,8 @@ internal sealed class AgentDirectory
 
     public bool IsKeptWhole(string agent) => _keptWhole.Contains(agent);
 
+    public bool IsGone(string agent) => _facts.Agents?.ContainsKey(agent) == false;
+
     public bool IsListed(string agent) => _facts.Agents?.ContainsKey(agent) == true;
 
     /// <summary>A schedule moves only the copies that can run elsewhere.</summary>

@@ -18,7 +18,8 @@ internal sealed record RoomPlan(List<Occupant> Victims, List<Occupant> Awaited, 
 
 /// <summary>
 /// Plans room on one agent for the tasks of one service or job, one task at a time. It takes victims from the lowest priority up and the
-/// youngest first, until <see cref="FitRule"/> and quota agree, and then spares each that the others make unnecessary.
+/// youngest first, until <see cref="FitRule"/> and quota agree, and then spares each that the others make unnecessary. A task on another
+/// agent is taken only for a limit that is in the way.
 /// </summary>
 internal sealed class AgentRoom
 {
@@ -35,7 +36,7 @@ internal sealed class AgentRoom
 
     /// <param name="needs">Of one task on this agent.</param>
     /// <param name="free">What no task uses.</param>
-    /// <param name="occupants">Those that may be victims have <see cref="Occupant.IsPreemptible"/>.</param>
+    /// <param name="occupants">Those that may be victims have <see cref="Occupant.IsPreemptible"/>. Some may be elsewhere.</param>
     /// <param name="quota">Shared by all plans of a round.</param>
     /// <param name="budgets">Shared in the same way.</param>
     public AgentRoom(WorkNeeds needs, Resources free, List<Occupant> occupants, QuotaRoom quota, CopyBudgets budgets)
@@ -46,9 +47,10 @@ internal sealed class AgentRoom
         _free = free;
         _leaving = occupants.FindAll(one => one.IsLeaving);
         var staying = occupants.FindAll(one => !one.IsLeaving);
-        _candidates = [.. staying.Where(one => one.IsPreemptible).OrderBy(one => one.Priority).ThenByDescending(one => one.StartedAt)];
-        _finite =
-            [.. staying.Where(one => one.IsFinite).OrderBy(one => one.EndsBy ?? DateTimeOffset.MaxValue).ThenBy(one => one.StartedAt)];
+        var preemptible = staying.Where(one => one.IsPreemptible);
+        _candidates = [.. preemptible.OrderBy(one => (one.Priority, one.IsElsewhere)).ThenByDescending(one => one.StartedAt)];
+        var finite = staying.Where(one => one.IsFinite);
+        _finite = [.. finite.OrderBy(one => (one.IsElsewhere, one.EndsBy ?? DateTimeOffset.MaxValue, one.StartedAt))];
         IsFreeNow = Fit(free, []) is not null;
     }
 
@@ -59,15 +61,24 @@ internal sealed class AgentRoom
     public RoomPlan? PlanPreemption()
     {
         List<Occupant> victims = [];
-        foreach (var candidate in _candidates)
+        foreach (var candidate in _candidates.Where(one => !one.IsElsewhere))
+        {
+            if (RoomWithout(victims) is not null) break;
+            if (MayTake(candidate, victims)) victims.Add(candidate);
+        }
+
+        if (RoomWithout(victims) is not { } taken) return null;
+
+        Spare(victims, rest => RoomWithout(rest) is not null);
+        foreach (var candidate in _candidates.Except([.. victims]))
         {
             if (FitWithout(victims) is not null) break;
-            if (MayTake(candidate, victims)) victims.Add(candidate);
+            if (Helps(candidate, taken, victims) && MayTake(candidate, victims)) victims.Add(candidate);
         }
 
         if (FitWithout(victims) is null) return null;
 
-        Spare(victims, others: []);
+        Spare(victims, rest => FitWithout(rest) is not null);
         return new(victims, [], FitWithout(victims)!.Value);
     }
 
@@ -75,22 +86,28 @@ internal sealed class AgentRoom
     public RoomPlan? PlanWait()
     {
         List<Occupant> victims = [];
-        foreach (var candidate in _candidates)
+        foreach (var candidate in _candidates.Where(one => !one.IsElsewhere))
         {
             if (MayTake(candidate, victims)) victims.Add(candidate);
+        }
+
+        if (RoomWithout([.. victims.Union(_finite.Where(one => !one.IsElsewhere))]) is not { } needed) return null;
+
+        foreach (var candidate in _candidates.Where(one => one.IsElsewhere))
+        {
+            if (Helps(candidate, needed, victims) && MayTake(candidate, victims)) victims.Add(candidate);
         }
 
         List<Occupant> awaited = [];
         foreach (var task in _finite.Except(victims))
         {
             if (FitWithout([.. victims, .. awaited]) is not null) break;
-
-            awaited.Add(task);
+            if (Helps(task, needed, [.. victims, .. awaited])) awaited.Add(task);
         }
 
         if (FitWithout([.. victims, .. awaited]) is not { } taken) return null;
 
-        Spare(awaited, victims);
+        Spare(awaited, rest => FitWithout([.. victims, .. rest]) is not null);
         return new([], awaited, taken);
     }
 
@@ -105,19 +122,25 @@ internal sealed class AgentRoom
         _candidates.RemoveAll(plan.Victims.Contains);
     }
 
-    private bool MayTake(Occupant candidate, List<Occupant> chosen) =>
-        _budgets.MayTake(candidate, chosen) && _quota.MayTake(candidate, _needs.Task.Role, chosen.Concat(_leaving));
-
     /// <summary>The last ones are the dearest, so they are spared first.</summary>
-    private void Spare(List<Occupant> chosen, List<Occupant> others)
+    private static void Spare(List<Occupant> chosen, Func<List<Occupant>, bool> suffice)
     {
         foreach (var one in chosen.AsEnumerable().Reverse().ToList())
         {
-            if (FitWithout([.. others, .. chosen.Where(other => other != one)]) is not null) chosen.Remove(one);
+            if (suffice(chosen.FindAll(other => other != one))) chosen.Remove(one);
         }
     }
 
-    private Resources FreeWithout(IEnumerable<Occupant> gone) => gone.Aggregate(_free, (sum, one) => sum + one.Resources);
+    private bool MayTake(Occupant candidate, List<Occupant> chosen) => !_quota.IsFreed(candidate)
+        && _budgets.MayTake(candidate, chosen) && _quota.MayTake(candidate, _needs.Task.Role, chosen.Concat(_leaving));
+
+    private bool Helps(Occupant task, Resources taken, List<Occupant> chosen) => !task.IsElsewhere
+        || (!_quota.IsFreed(task) && _quota.IsRelievedBy(task, _needs.Task.Role, taken.Unreserved, chosen.Concat(_leaving)));
+
+    private Resources FreeWithout(IEnumerable<Occupant> gone) =>
+        gone.Where(one => !one.IsElsewhere).Aggregate(_free, (sum, one) => sum + one.Resources);
+
+    private Resources? RoomWithout(List<Occupant> chosen) => Pick(FreeWithout(_leaving.Concat(chosen)));
 
     private Resources? FitWithout(List<Occupant> chosen)
     {
@@ -125,14 +148,15 @@ internal sealed class AgentRoom
         return Fit(FreeWithout(gone), gone);
     }
 
-    /// <summary>What the task would take, or null if it does not fit.</summary>
-    private Resources? Fit(Resources free, List<Occupant> gone)
+    /// <summary>What the task would take, or null if it does not fit on the agent or in its quota.</summary>
+    private Resources? Fit(Resources free, List<Occupant> gone) =>
+        Pick(free) is { } taken && _quota.Allows(_needs.Task.Role, taken.Unreserved, gone) ? taken : null;
+
+    /// <summary>What the task would take if there were no quota, or null.</summary>
+    private Resources? Pick(Resources free)
     {
         var task = _needs.Task;
         var room = Room.In(free.Allocatable.AllocatableTo(task.Role), _needs);
-        if (FitRule.CheckRoom(task, room).Any()) return null;
-
-        var taken = OfferMatcher.PickResources(task, room, HostPorts.Choose(task, room, _ports));
-        return _quota.Allows(task.Role, taken.Unreserved, gone) ? taken : null;
+        return FitRule.CheckRoom(task, room).Any() ? null : OfferMatcher.PickResources(task, room, HostPorts.Choose(task, room, _ports));
     }
 }

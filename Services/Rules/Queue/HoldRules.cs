@@ -39,7 +39,7 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         }
 
         // Those that are already gone stay listed, because the room is theirs.
-        var taken = hold.Record.Victims.Where(task => round.OccupantsOn(hold.AgentId).All(one => one.TaskId != task || one.IsLeaving));
+        var taken = hold.Record.Victims.Where(task => !round.Search.IsStaying(task, hold.AgentId));
         var record = RecordOf(work, needs, plan, hold.Record.WaitingSince);
         record = record with
         {
@@ -65,6 +65,8 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
     public List<SlaveView> FindUseful(HoldRequest request, QueueRound round)
     {
         var work = request.Work;
+        if (YieldsQuota(work)) return [];
+
         var agents = round.Facts.Inspected.Where(agent => IsOpenTo(work, IdOf(agent), round.Turn.Now)).ToList();
         var mayAdd = CountUncovered(request) > 0 && HoldsOfPrincipal(work).Count < MaxHoldsPerPrincipal;
         var ready = agents.FindAll(agent => mayAdd && round.Search.IsReady(request.Asking, request.Needs, agent));
@@ -77,6 +79,8 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
     public bool Place(HoldRequest request, List<SlaveView> candidates, QueueRound round)
     {
         var work = request.Work;
+        if (YieldsQuota(work)) return false;
+
         var agents = candidates.FindAll(agent => IsOpenTo(work, IdOf(agent), round.Turn.Now));
         var maxAgents = MaxHoldsPerPrincipal - HoldsOfPrincipal(work).Count;
         var ready = round.Search.PlanReady(request.Asking, request.Needs, agents, CountUncovered(request), maxAgents);
@@ -97,12 +101,12 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
     /// Returns true while the survey cannot be trusted. It reads agents and quota at different moments, so a dying victim can be missing
     /// from one and still count in the other.
     /// </summary>
-    private static bool FollowVictims(HoldState hold, SlaveView agent, QueueRound round)
+    private bool FollowVictims(HoldState hold, SlaveView agent, QueueRound round)
     {
         var hasDying = hold.Dying.Count > 0;
         if (hasDying && round.Search.HasQuota) hold.SettlesAt = round.Turn.Now + QuotaLag;
 
-        hold.Dying.IntersectWith(agent.Tasks.Select(task => task.TaskId.Value));
+        hold.Dying.RemoveWhere(id => !context.Knows(new(id)) && agent.Tasks.All(task => task.TaskId.Value != id));
         return hasDying || round.Turn.Now < hold.SettlesAt;
     }
 
@@ -130,6 +134,14 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
             LimitedRole = plan.LimitedRole,
             Victims = [.. plan.Victims.Select(victim => victim.TaskId)],
         };
+    }
+
+    /// <summary>A hold of its own would let the work take the quota that comes free for work which waits in the same limit.</summary>
+    private bool YieldsQuota(QueuedWork work)
+    {
+        var rank = new QueueRank(work.Key, work.Priority, work.IsJob);
+        var waits = holds.All.Select(hold => hold.Record).Where(hold => hold is { LimitedRole: not null, PerTask.IsEmpty: true });
+        return waits.Any(hold => QuotaRoom.IsWithin(work.Work.Task.Role, hold.LimitedRole!) && rank.YieldsTo(hold));
     }
 
     private List<HoldState> HoldsOfPrincipal(QueuedWork work) =>
@@ -200,11 +212,9 @@ internal sealed record HoldRequest(QueuedWork Work, WaitingWork Needs, bool IsUr
 }
 
 /// <summary>What the decisions about one survey share.</summary>
-internal sealed record QueueRound(AgentFacts Facts, RoomSearch Search, ILookup<string, Occupant> Own, int AgentCount, Turn Turn)
+internal sealed record QueueRound(AgentFacts Facts, RoomSearch Search, int AgentCount, Turn Turn)
 {
     private readonly Dictionary<string, SlaveView> _views = Facts.Inspected.ToDictionary(agent => agent.Info.Id!.Value.Value);
 
     public SlaveView? ViewOf(string agent) => _views.GetValueOrDefault(agent);
-
-    public IEnumerable<Occupant> OccupantsOn(string agent) => Own[agent];
 }

@@ -24,6 +24,9 @@ internal sealed record Occupant(string TaskId, Resources Resources, DateTimeOffs
     /// <summary>It is being stopped, so its room comes without a further victim.</summary>
     public bool IsLeaving { get; init; }
 
+    /// <summary>It runs on another agent, so its end frees only quota.</summary>
+    public bool IsElsewhere { get; init; }
+
     /// <summary>It can be expected to end by itself.</summary>
     public bool IsFinite { get; init; }
 

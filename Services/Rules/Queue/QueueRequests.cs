@@ -72,13 +72,13 @@ internal sealed class QueueRequests(SchedulerState state, DemandTable demands, H
 
         var hosts = string.Join(", ", holds.Select(hold => hold.Record.Host).Distinct().Take(3)) + (holds.Count > 3 ? " and more" : "");
         var victims = holds.Sum(hold => hold.Record.Victims.Length);
-        if (victims > 0) return $"it holds room on {hosts}, and preempts {Tasks(victims)} there";
+        if (victims > 0) return $"it holds room on {hosts}, and preempts {Tasks(victims)}";
 
         var first = holds.MinBy(hold => hold.Awaited)!;
         if (first.Awaited == 0) return $"it holds room on {hosts}, so an offer should follow";
 
         var until = first.Record.ExpectedAt is { } expected ? $", by {expected:u} at the latest" : "";
-        if (first.Record.PerTask.IsEmpty) return $"it waits for its role's quota, which {Tasks(first.Awaited)} on {hosts} will free{until}";
+        if (first.Record.PerTask.IsEmpty) return $"it waits for its role's quota, which {Tasks(first.Awaited)} will free{until}";
 
         var grant = first.LacksGrant ? "; to preempt another team, its role needs 'mesos queue allow ROLE --preempt_other_teams'" : "";
         return $"it holds room on {hosts}, and waits for {Tasks(first.Awaited)} there to end{until}{grant}";

@@ -14,27 +14,42 @@ internal sealed class QuotaRoom(UsageReport? usage)
 
     private readonly List<Change> _planned = [];
 
+    /// <summary>The IDs of the tasks whose quota the plans have counted. Plans for several agents can name the same task.</summary>
+    private readonly HashSet<string> _freed = [];
+
     public bool HasQuota => _quotas.Count > 0;
 
-    public void Plan(string role, Resources taken, IEnumerable<Occupant> freed)
+    public void Plan(string role, Resources taken, List<Occupant> freed)
     {
         if (_quotas.Count == 0) return;
 
         _planned.Add(new(role, taken, 1));
         _planned.AddRange(ChangesOf(freed));
+        _freed.UnionWith(freed.Select(one => one.TaskId));
     }
+
+    public bool IsFreed(Occupant occupant) => _freed.Contains(occupant.TaskId);
+
+    /// <summary>The outermost role whose limit these resources would exceed, or null.</summary>
+    public string? LimitInTheWay(string role, Resources taken) =>
+        Exceeded(role, taken, []).Select(limit => limit.Role).MinBy(name => name.Length);
+
+    /// <summary>Whether the task's end would free something in a limit that is still exceeded without the others.</summary>
+    public bool IsRelievedBy(Occupant occupant, string role, Resources taken, IEnumerable<Occupant> freed) => Exceeded(role, taken, freed)
+        .Any(limit => IsWithin(occupant.Work!.Task.Role, limit.Role) && occupant.Resources.Unreserved.Milli(limit.Resource) > 0);
 
     /// <summary>The outermost role with a limit that applies to this one, or null.</summary>
     public string? LimitOver(string role) =>
         _quotas.Where(one => !one.Value.Limits.IsEmpty && IsWithin(role, one.Key)).Select(one => one.Key).MinBy(name => name.Length);
 
-    public bool Allows(string role, Resources taken, IEnumerable<Occupant> freed)
+    public bool Allows(string role, Resources taken, List<Occupant> freed)
     {
         if (_quotas.Count == 0) return true;
+        if (Exceeded(role, taken, freed).Any()) return false;
 
         List<Change> changes = [.. _planned, new(role, taken, 1), .. ChangesOf(freed)];
         var names = _quotas.Values.SelectMany(quota => quota.Names).Distinct().Where(name => taken.Milli(name) > 0);
-        return names.All(name => IsWithinLimits(role, name, changes) && LeavesGuarantees(role, name, changes));
+        return names.All(name => LeavesGuarantees(role, name, changes));
     }
 
     /// <summary>Whether the victim's roles keep their guarantees. A role that has the preemptor too loses nothing.</summary>
@@ -54,11 +69,19 @@ internal sealed class QuotaRoom(UsageReport? usage)
 
     public static bool IsWithin(string role, string ancestor) => role == ancestor || Reservation.IsBelow(role, ancestor);
 
-    private static IEnumerable<Change> ChangesOf(IEnumerable<Occupant> freed) =>
-        freed.Select(one => new Change(one.Work?.Task.Role ?? Resource.AnyRole, one.Resources.Unreserved, -1));
+    private IEnumerable<Change> ChangesOf(IEnumerable<Occupant> freed) =>
+        freed.Where(one => !IsFreed(one)).Select(one => new Change(one.Work?.Task.Role ?? Resource.AnyRole, one.Resources.Unreserved, -1));
 
-    private bool IsWithinLimits(string role, string name, List<Change> changes) => !_quotas.Any(one => IsWithin(role, one.Key)
-        && one.Value.Limits.TryGetValue(name, out var limit) && Consumed(one.Key, name, changes) > RoleQuota.Milli(limit));
+    private IEnumerable<(string Role, string Resource)> Exceeded(string role, Resources taken, IEnumerable<Occupant> freed)
+    {
+        List<Change> changes = [.. _planned, new(role, taken, 1), .. ChangesOf(freed)];
+        return
+            from quota in _quotas
+            where IsWithin(role, quota.Key)
+            from limit in quota.Value.Limits
+            where taken.Milli(limit.Key) > 0 && Consumed(quota.Key, limit.Key, changes) > RoleQuota.Milli(limit.Value)
+            select (quota.Key, limit.Key);
+    }
 
     private bool LeavesGuarantees(string role, string name, List<Change> changes)
     {

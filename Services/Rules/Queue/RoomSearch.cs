@@ -22,10 +22,22 @@ internal sealed record HoldPlan(SlaveView Agent, int Tasks, List<Occupant> Victi
 /// <summary>One round of planning on the agents of one survey. Each plan that it returns counts against budgets and quota.</summary>
 internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup<string, Occupant> own, DateTimeOffset now)
 {
+    /// <summary>Bounds the planning for a role that has thousands of tasks.</summary>
+    private const int MaxTasksElsewhere = 256;
+
     private readonly QuotaRoom _quota = new(facts.Usage);
+    private readonly Lazy<ILookup<string, Occupant>> _everywhere = new(() => context.OccupantsOf(_ => true));
+    private readonly Dictionary<(string Work, DateTimeOffset PreemptsFrom), List<(string Agent, Occupant Task)>> _withinLimit = [];
     private readonly CopyBudgets _budgets = new(context.Agents);
 
     public bool HasQuota => _quota.HasQuota;
+
+    /// <summary>Whether the task still runs, and nobody has stopped it.</summary>
+    public bool IsStaying(string task, string agent)
+    {
+        var occupants = HasQuota ? _everywhere.Value.SelectMany(tasks => tasks) : own[agent];
+        return occupants.Any(one => one.TaskId == task && !one.IsLeaving);
+    }
 
     /// <summary>Plans for up to so many tasks, with as few and as low victims as these agents allow.</summary>
     /// <param name="work">What waits.</param>
@@ -75,9 +87,8 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
 
         if (plans.MinBy(plan => (plan.Wait!.ExpectedAt ?? DateTimeOffset.MaxValue, plan.Wait.Awaited.Count)) is not { } best) return null;
 
-        // A wait can be long, so it stops the role's other work only if the limit is in the way.
-        var role = work.Work.Task.Role;
-        return _quota.Allows(role, best.Wait!.Taken.Unreserved, []) ? best : best with { LimitedRole = _quota.LimitOver(role) };
+        // A wait can be long, so it stops other work only within a limit that is in the way.
+        return best with { LimitedRole = _quota.LimitInTheWay(work.Work.Task.Role, best.Wait!.Taken.Unreserved) };
     }
 
     /// <summary>Whether the work could run on the agent if that were empty.</summary>
@@ -150,7 +161,27 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
         // Nothing says whether another framework's task will end. One that has overtaken the work shows that the room does change hands.
         var foreign = isOwn[false].Where(task => !task.State.IsTerminal()).Select(ForeignOccupant);
         occupants.AddRange(foreign.Where(one => one.StartedAt > waitingSince));
+        occupants.AddRange(WithinLimitOf(work).Where(one => one.Agent != id).Select(one => one.Task));
         return new(agent, new(needs.NeedsOn(id, isConnected: true), free, occupants, _quota, _budgets));
+    }
+
+    /// <summary>The tasks on any agent whose end can make room in a limit of the work's role, the cheapest first.</summary>
+    private List<(string Agent, Occupant Task)> WithinLimitOf(QueuedWork work)
+    {
+        if (_quota.LimitOver(work.Work.Task.Role) is not { } limited) return [];
+        if (_withinLimit.TryGetValue((work.Key, work.PreemptsFrom), out var known)) return known;
+
+        // A task on an agent that is gone frees nothing.
+        var tasks =
+            from agent in _everywhere.Value
+            where !context.Agents.IsGone(agent.Key)
+            from one in agent
+            where QuotaRoom.IsWithin(one.Work!.Task.Role, limited)
+            let task = AsSeenBy(work, one) with { IsElsewhere = true }
+            where task.IsLeaving || task.IsPreemptible || task.IsFinite
+            orderby !task.IsLeaving, !task.IsPreemptible, task.Priority, task.StartedAt descending
+            select (agent.Key, task);
+        return _withinLimit[(work.Key, work.PreemptsFrom)] = [.. tasks.Take(MaxTasksElsewhere)];
     }
 
     private Occupant ForeignOccupant(TaskSummary task)

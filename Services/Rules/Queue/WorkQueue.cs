@@ -249,7 +249,7 @@ internal sealed class WorkQueue
     {
         var inspected = facts.Inspected.Select(agent => agent.Info.Id!.Value.Value).ToHashSet();
         var own = _context.OccupantsOf(inspected.Contains);
-        var round = new QueueRound(facts, new(_context, facts, own, turn.Now), own, _listing?.Agents?.Count ?? 1, turn);
+        var round = new QueueRound(facts, new(_context, facts, own, turn.Now), _listing?.Agents?.Count ?? 1, turn);
         var holders = Holds.All.Select(hold => hold.Record.Work).ToHashSet();
         var works = holders.Union(searches.Select(search => search.Key)).Select(_demands.Find).OfType<QueuedWork>();
 

@@ -206,6 +206,7 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
         foreach (var (id, agent) in _agents.Where(agent => _offers.Values.All(offer => offer.SlaveId.Value != agent.Key)))
         {
             if (_wanted.Order(StringComparer.Ordinal).FirstOrDefault(role => !Refuses(id, role)) is not { } role) continue;
+            if (WithinLimit(agent.Resources - UsedOn(id), role) is not { } resources) continue;
 
             var offer = new Offer
             {
@@ -215,7 +216,7 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
                 Hostname = agent.Hostname,
                 Attributes = agent.Attributes,
                 Role = role,
-                Resources = WithinLimit(agent.Resources - UsedOn(id), role),
+                Resources = resources,
             };
             _offers[offer.Id] = offer;
             made.Add(offer);
@@ -228,11 +229,14 @@ internal sealed class MemoryCluster : IStoredRecords, IServiceAccess, IScheduler
     private bool Refuses(string agent, string role) =>
         _declined.Contains((agent, role)) || Now < _briefRefusals.GetValueOrDefault((agent, role));
 
-    private Resources WithinLimit(Resources free, string role)
+    private Resources? WithinLimit(Resources free, string role)
     {
         if (Quotas.GetValueOrDefault(role)?.Limits.GetValueOrDefault("cpus") is not (> 0 and var limit)) return free;
 
-        var room = limit - CpusOf(role) - _offers.Values.Where(offer => offer.Role == role).Sum(offer => offer.Resources.Cpus);
+        // A refusal here does not depend on the offer's size, as a real one does, so the limit is never split between offers.
+        if (_offers.Values.Any(offer => offer.Role == role)) return null;
+
+        var room = limit - CpusOf(role);
         var excess = Math.Clamp(free.Cpus - room, 0, free.Cpus);
         return free - Resources.Of(Resource.Scalar("cpus", TaskAmounts.Milli(excess)));
     }

@@ -166,6 +166,10 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
     private void CheckVictim(string task, string agent, TaskTemplate template, int priority, bool hasOptedIn, Turn turn)
     {
         cluster.Trace?.Invoke($"the scheduler preempts {task}");
+
+        // A victim that frees quota may run on another agent than the held one.
+        agent = turn.Writes.FirstOrDefault(write => write.Value is AgentHold hold && hold.Victims.Contains(task)).Key.Key
+            ?? services.Store.All(AgentHold.Kind).FirstOrDefault(hold => hold.Value.Victims.Contains(task)).Key ?? agent;
         if (services.Store.Find(AgentHold.Kind, agent) is not { } stored)
         {
             cluster.Model.Violate("rule 12", $"{task} is preempted without a stored hold");

@@ -61,6 +61,41 @@ public sealed class HoldTests
     }
 
     [Fact]
+    public void Work_that_waits_for_a_child_roles_limit_leaves_the_siblings_alone()
+    {
+        var world = new QueueWorld(8);
+        world.Cluster.Quotas["lab"] = new() { Limits = [new("cpus", 8)] };
+        world.Cluster.Quotas["lab/test"] = new() { Limits = [new("cpus", 1)] };
+        world.Run("first", "'role': 'lab/test'");
+        world.Run("second", "'role': 'lab/test'");
+        world.Pass(10);
+
+        world.Run("sibling", "'role': 'lab/prod', 'priority': -1");
+        world.Pass(15);
+
+        Assert.Equal("first#1 sibling#1", world.Running);
+    }
+
+    [Fact]
+    public void Work_keeps_the_quota_that_tasks_on_several_agents_free()
+    {
+        var world = new QueueWorld(4, 4);
+        world.Cluster.Quotas["lab"] = new() { Limits = [new("cpus", 2)] };
+        world.Run("left", "'role': 'lab', 'constraints': [['hostname', 'IS', 'm0']]");
+        world.Run("right", "'role': 'lab', 'constraints': [['hostname', 'IS', 'm1']]");
+        world.Run("large", "'role': 'lab', 'cpus': 2");
+        world.Pass(10);
+        world.Run("small", "'role': 'lab'");
+
+        world.End("left#1");
+        world.Pass(10);
+        world.End("right#1");
+        world.Pass(10);
+
+        Assert.Equal("large#1", world.Running);
+    }
+
+    [Fact]
     public void A_hold_behind_another_teams_preemptible_task_names_the_grant()
     {
         var world = new QueueWorld(1);

@@ -248,6 +248,29 @@ public sealed class PreemptionTests
         Assert.Equal(2, world.Cluster.Kills.Count);
     }
 
+    [Theory]
+    [InlineData("'cpus': 3", 3), InlineData("'cpus': 1", 1), InlineData("'cpus': 2, 'array': '1-2'", 4)]
+    public void Victims_on_other_agents_free_a_limit(string needs, int victims)
+    {
+        var world = new QueueWorld(4, 4, 4);
+        world.Cluster.Quotas["lab"] = new() { Limits = [new("cpus", 4)] };
+        world.Run("other", $"{Low}, 'role': 'ads', 'constraints': [['hostname', 'IS', 'm0']]");
+        world.Run("left", $"{Low}, 'role': 'lab', 'array': '1-2', 'constraints': [['hostname', 'IS', 'm0']]");
+        world.Run("right", $"{Low}, 'role': 'lab', 'array': '1-2', 'constraints': [['hostname', 'IS', 'm1']]");
+        world.Cluster.KillsAtOnce = false;
+
+        world.Run("urgent", $"'role': 'lab', {needs}, 'constraints': [['hostname', 'IS', 'm2']]");
+        world.Pass(20);
+        Assert.Equal(victims, world.Cluster.Kills.Count);
+        world.FailOver();
+        Array.ForEach(world.Killed.Split(' '), victim => world.End(victim, TaskState.Killed));
+        world.Pass(20);
+
+        Assert.Equal(victims, world.Cluster.Kills.Count);
+        Assert.Contains("other#1", world.Running, StringComparison.Ordinal);
+        Assert.Equal("Running", world.Runs("urgent"));
+    }
+
     [Fact]
     public void No_further_victim_is_taken_for_quota_that_the_allocator_has_yet_to_free()
     {
