@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Listings;
@@ -12,6 +11,9 @@ internal sealed record WorkGroup(string Name, ServiceAnswer[] Services, JobAnswe
 {
     private const int MaxNamed = 5;
 
+    /// <summary>The silo's answers. The typed ones lack fields, and a definition without those must never be saved.</summary>
+    public required (SiloAnswer Services, SiloAnswer Jobs) Answers { get; init; }
+
     public IEnumerable<string> Members => Services.Select(service => service.Id[1..]).Concat(Jobs.Select(job => job.Id));
 
     /// <summary>Returns null if the caller sees nothing in such a group.</summary>
@@ -22,9 +24,10 @@ internal sealed record WorkGroup(string Name, ServiceAnswer[] Services, JobAnswe
         name = name.Trim('/');
         try
         {
-            var services = (await get("services")).Read<ServiceList>().Services;
-            var jobs = (await get("jobs")).Read<JobList>().Jobs;
-            var group = new WorkGroup(name, Array.FindAll(services, one => Holds(one.Id[1..])), Array.FindAll(jobs, one => Holds(one.Id)));
+            var (services, jobs) = (await get("services"), await get("jobs"));
+            var ownServices = Array.FindAll(services.Read<ServiceList>().Services, one => Holds(one.Id[1..]));
+            var ownJobs = Array.FindAll(jobs.Read<JobList>().Jobs, one => Holds(one.Id));
+            var group = new WorkGroup(name, ownServices, ownJobs) { Answers = (services, jobs) };
             return group.Members.Any() ? group : null;
         }
         catch (SiloException e) when (e.Status is HttpStatusCode.NotFound or HttpStatusCode.Forbidden
@@ -45,7 +48,13 @@ internal sealed record WorkGroup(string Name, ServiceAnswer[] Services, JobAnswe
     public string Json() => new JsonObject
     {
         ["id"] = "/" + Name,
-        ["services"] = JsonSerializer.SerializeToNode(new(Services), ApiJson.Of<ServiceList>())!["services"]!.DeepClone(),
-        ["jobs"] = JsonSerializer.SerializeToNode(new(Jobs), ApiJson.Of<JobList>())!["jobs"]!.DeepClone(),
+        ["services"] = Select(Answers.Services, "services", [.. Services.Select(service => service.Id)]),
+        ["jobs"] = Select(Answers.Jobs, "jobs", [.. Jobs.Select(job => job.Id)]),
     }.ToJsonString();
+
+    private static JsonArray Select(SiloAnswer answer, string list, HashSet<string> ids)
+    {
+        var wanted = answer.Json().GetProperty(list).EnumerateArray().Where(one => ids.Contains(one.GetProperty("id").GetString()!));
+        return new([.. wanted.Select(one => JsonObject.Create(one))]);
+    }
 }

@@ -105,6 +105,10 @@ public sealed class ApplicationFileTests(LocalCluster cluster) : IClassFixture<L
         Assert.Equal("orders: 1\n", await http.GetStringAsync(live));
         Assert.Contains("./db at $DB_HOST:$DB_PORT", (await Expect(0, "service status live/web")).Printed, StringComparison.Ordinal);
         Assert.Equal("orders: 0\n", await http.GetStringAsync(staging));
+        var group = JsonNode.Parse((await Expect(0, "service status live --json")).Printed)!;
+        var alone = JsonNode.Parse((await Expect(0, "service status live/web --json")).Printed)!.AsObject();
+        var member = group["services"]!.AsArray().Single(one => (string?)one!["id"] == "/live/web")!.AsObject();
+        Assert.Equal(["addresses", "lastDeployment"], alone.Select(field => field.Key).Except(member.Select(field => field.Key)).Order());
         await Expect(0, "service stop --group --destroy_volumes live");
         Assert.Equal("orders: 0\n", await http.GetStringAsync(staging));
         await Expect(0, "service stop --group --destroy_volumes staging");
