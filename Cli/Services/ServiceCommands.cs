@@ -212,7 +212,7 @@ internal static class ServiceCommands
         if (rollback.AffectedServices() is [])
         {
             ServiceSession.Report(session.Values.IsGiven(To)
-                ? $"{session.Name} has that configuration already, and --to keeps backup, moveOnDrain, priority and preemptible as they are"
+                ? $"{session.Name} has that configuration already; --to keeps instances, backup, moveOnDrain, priority and preemptible"
                 : $"{session.Name} has gone back already; --to names any other version");
             return;
         }

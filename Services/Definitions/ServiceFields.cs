@@ -46,14 +46,14 @@ internal static class ServiceFields
         return Table.Write(json, service);
     }
 
-    /// <summary>The names of the fields that differ from their defaults.</summary>
-    public static List<string> ChosenNames(ServiceDefinition service)
+    /// <summary>The fields that differ from their defaults.</summary>
+    public static JsonObject WriteChosen(ServiceDefinition service)
     {
         var json = Write([], service);
         if (!service.EveryAgent) json.Remove("everyAgent");
         if (RolloutFields.IsDefault(service)) json.Remove("rollout");
 
-        return [.. json.Select(field => field.Key)];
+        return json;
     }
 
     public static bool IsLive(string name) => Array.Exists(Live, field => field.Name == name);

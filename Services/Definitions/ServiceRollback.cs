@@ -16,6 +16,10 @@ internal static class ServiceRollback
     public static bool HasSameSettings(ServiceDefinition one, ServiceDefinition other) =>
         JsonNode.DeepEquals(AppWriter.WriteSettings(one with { Instances = other.Instances }), AppWriter.WriteSettings(other));
 
+    /// <summary>With <c>everyAgent</c> the number of copies means something else, so it is kept only if both versions agree on that.</summary>
+    public static ServiceDefinition AtScaleOf(ServiceDefinition current, ServiceDefinition version) =>
+        version.EveryAgent == current.EveryAgent ? version with { Instances = current.Instances } : version;
+
     /// <summary>The version that brought the current settings. Later ones have only scaled or restarted the service.</summary>
     public static DateTimeOffset SettingsSince(ServiceDefinition current, IEnumerable<ServiceDefinition> versions) =>
         versions.OrderByDescending(one => one.Version).TakeWhile(one => HasSameSettings(one, current)).LastOrDefault(current).Version;
@@ -28,7 +32,7 @@ internal static class ServiceRollback
     {
         var previous = versions
             .Where(old => old.Version < current.Version).OrderByDescending(old => old.Version)
-            .Select(old => old.EveryAgent == current.EveryAgent ? old with { Instances = current.Instances } : old)
+            .Select(old => AtScaleOf(current, old))
             .FirstOrDefault(old => !JsonNode.DeepEquals(AppWriter.WriteSettings(old), AppWriter.WriteSettings(current)));
         if (previous is null) return null;
 

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Http;
+using MesosOrleans.Protocol;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Definitions;
 using static MesosOrleans.Services.Definitions.MarathonJson;
@@ -85,7 +87,7 @@ internal sealed class AppRoutes(MarathonRequest request)
         {
             var basis = stored is null ? null : await ReportedVersions.OfApp(request, update, stored);
             HiddenFieldsLabel.Validate(given, basis);
-            return AddOmitted(update, basis, partial, isPod);
+            return AddOmitted(update, basis?.WithLiveSettingsOf(stored!), partial, isPod);
         }
 
         string IdOf(JsonNode? app) => url ?? ServiceIds.Resolve((app as JsonObject)?["id"]?.ToString() ?? "");
@@ -110,11 +112,16 @@ internal sealed class AppRoutes(MarathonRequest request)
     private async Task<IResult> List(string group)
     {
         var (id, cmd, embed, now) = (request.Value("id") ?? "", request.Value("cmd") ?? "", Embedded, request.Now);
-        var selector = LabelSelector.Parse(string.Join(',', request.Values("label")));
+        var query = string.Join(',', request.Values("label"));
+        var selector = LabelSelector.Parse(query);
         var apps = (await _scheduler.Read()).Services.Where(status => status.Definition is { IsPod: false } app
             && ServiceIds.IsBelow(app.Id, group) && app.Id.Contains(id, StringComparison.OrdinalIgnoreCase)
-            && (app.Task.Cmd ?? "").Contains(cmd, StringComparison.OrdinalIgnoreCase) && selector(app.Task.Labels));
+            && (app.Task.Cmd ?? "").Contains(cmd, StringComparison.OrdinalIgnoreCase) && selector(LabelsOf(app)));
         return Json(Fields((request.Parts is [] ? "apps" : "*", apps.ToJson(app => StatusWriter.App(app, embed, now)))));
+
+        ImmutableArray<Label> LabelsOf(ServiceDefinition app) => query != "" && HiddenFieldsLabel.ValueOf(app) is { } hidden
+            ? app.Task.Labels.Add(new(HiddenFieldsLabel.Name, hidden))
+            : app.Task.Labels;
     }
 
     private async Task<IResult> Show(string id) =>
@@ -122,7 +129,7 @@ internal sealed class AppRoutes(MarathonRequest request)
 
     private async Task<IResult> Create()
     {
-        var body = await request.Definitions() as JsonObject
+        var body = TeamDefaults.Apply(request, await request.Definitions()) as JsonObject
             ?? throw MarathonException.Invalid(("/", "must be an object; PUT takes an array"));
         if (GroupUpdate.IsGroup(body)) throw MarathonException.Invalid(("/", "is a group: send it to /v2/groups"));
         var result = await _scheduler.Change(async () => await ReadChange(body, null, partial: false) switch

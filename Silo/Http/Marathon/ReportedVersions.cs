@@ -10,14 +10,18 @@ namespace MesosOrleans.Silo.Http.Marathon;
 /// </summary>
 internal static class ReportedVersions
 {
-    /// <summary>The version that the app was read from, with the present live settings, or else the stored one.</summary>
+    /// <summary>The version that the app was read from, or else the stored one.</summary>
+    /// <exception cref="MarathonException">The app would delete fields that were added since, and that its sender has not seen.</exception>
     public static async Task<ServiceDefinition> OfApp(MarathonRequest request, JsonObject app, ServiceDefinition stored)
     {
         var reported = app["versionInfo"] is null ? null : MarathonJson.ParseTime(app["version"]?.ToString());
         if (reported is null || reported == stored.Version) return stored;
 
         var versions = await new SchedulerClient(request).Versions(stored.Id);
-        return versions.Find(version => version.Version == reported && !version.IsPod)?.WithLiveSettingsOf(stored) ?? stored;
+        if (versions.Find(version => version.Version == reported && !version.IsPod) is not { } earlier) return stored;
+
+        if (!AppUpdate.IsFullReport(new(app, "", new()))) RefuseToDelete(app, earlier, stored);
+        return earlier;
     }
 
     /// <summary>The same for all stored apps of a group document, by ID. An answer has absolute IDs.</summary>
@@ -31,6 +35,18 @@ internal static class ReportedVersions
         }
 
         return found;
+    }
+
+    private static void RefuseToDelete(JsonObject app, ServiceDefinition earlier, ServiceDefinition stored)
+    {
+        var seen = ServiceFields.WriteChosen(earlier);
+        var unseen = ServiceFields.WriteChosen(stored).Select(field => field.Key)
+            .Where(name => !seen.ContainsKey(name) && !app.ContainsKey(name) && !ServiceFields.IsLive(name));
+        if (string.Join(", ", unseen) is not { Length: > 0 } names) return;
+
+        throw MarathonException.Of(
+            ServiceRefusal.Stale,
+            $"{stored.Id} has got {names} since this answer was read: GET the app again and change that, or send only 'version' to go back");
     }
 
     private static IEnumerable<JsonObject> AppsBelow(JsonNode? group) =>

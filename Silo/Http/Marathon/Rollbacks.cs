@@ -77,10 +77,7 @@ internal sealed class Rollbacks(IServicesGrain scheduler, Func<ServiceDefinition
         if (DeploymentUndo.TargetOf(deployment, action, service, await VersionsOf(action.ServiceId)) is not { } target) return null;
 
         var current = service.Definition;
-        if (keepsScale && target.EveryAgent == current.EveryAgent) target = target with { Instances = current.Instances };
-        if (keepsScale) target = target.WithLiveSettingsOf(current);
-
-        return AppUpdate.Edit(current, target);
+        return keepsScale ? AppUpdate.GoBack(current, target) : AppUpdate.Edit(current, target);
     }
 
     private async Task<List<ServiceDefinition>> VersionsOf(string id) => [.. (await scheduler.Versions(id)).Where(shows)];

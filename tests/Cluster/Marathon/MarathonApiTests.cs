@@ -112,6 +112,49 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         await _api.Expect(200, $"DELETE groups/gone-{name}?force=true");
     }
 
+    [Theory]
+    [InlineData("a", "PUT apps/raced-a/x", "APP"), InlineData("b", "PUT groups/raced-b", "{'apps':[APP]}")]
+    public async Task An_old_answer_does_not_delete_fields_that_were_added_since(string name, string route, string body)
+    {
+        var path = $"apps/raced-{name}/x";
+        await _api.Ends((string)(await _api.Expect(201, $"PUT {path}", "{'cmd':'cat f','instances':0}"))["deploymentId"]!);
+        var answer = (await _api.Get(path))["app"]!.ToJsonString();
+        await _api.Deploy($"PUT {path}", "{'files':[{'path':'f','content':'1'}]}");
+
+        var refusal = await _api.Expect(409, route, body.Replace("APP", answer, StringComparison.Ordinal));
+
+        Assert.Contains("has got files since", refusal.ToJsonString(), StringComparison.Ordinal);
+        Assert.Single((await _api.Get($"apps?id=raced-{name}&label=MESOS_HIDDEN_FIELDS"))["apps"]!.AsArray());
+        await _api.Expect(200, $"DELETE groups/raced-{name}");
+    }
+
+    [Fact]
+    public async Task An_answer_does_not_get_another_apps_hidden_fields()
+    {
+        await _api.Deploy("PUT apps", """
+            [{'id':'twins/a','cmd':'cat f','instances':0,'files':[{'path':'f','content':'1'}],'priority':-3},
+             {'id':'twins/b','cmd':'cat f','instances':0,'files':[{'path':'f','content':'2'}]}]
+            """);
+        var answer = (await _api.Get("apps/twins/a"))["app"]!;
+        answer["id"] = "/twins/b";
+
+        var refusal = await _api.Expect(422, "PUT apps/twins/b", answer.ToJsonString());
+
+        Assert.Contains("leaves out files, priority", refusal.ToJsonString(), StringComparison.Ordinal);
+        await _api.Expect(200, "DELETE groups/twins");
+    }
+
+    [Fact]
+    public async Task A_saved_service_keeps_its_random_port_random()
+    {
+        await _api.Expect(201, "PUT apps/random-port", "{'cmd':'x','instances':0,'requirePorts':true,'ports':[0,8123]}");
+
+        var saved = await _api.Get("services/random-port");
+
+        Assert.Equal([0, 8123], saved["portDefinitions"]!.AsArray().Select(port => (int)port!["port"]!));
+        await _api.Expect(200, "DELETE apps/random-port");
+    }
+
     [Fact]
     public async Task A_deployment_locks_its_app_until_it_is_forced_or_undone()
     {

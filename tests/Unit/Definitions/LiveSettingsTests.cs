@@ -39,17 +39,17 @@ public sealed class LiveSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_rollback_to_another_configuration_keeps_the_live_settings()
+    public void A_rollback_to_another_configuration_keeps_the_scale_and_the_live_settings()
     {
         var live = Settings with { Verbatim = null };
-        var first = Apps.App() with { Version = DateTimeOffset.UnixEpoch };
+        var first = Apps.App() with { Instances = 1, Version = DateTimeOffset.UnixEpoch };
         var second = first with { Task = first.Task with { Cmd = "new" }, Version = first.Version.AddDays(1) };
-        var third = second with { Live = live, Version = first.Version.AddDays(2) };
+        var third = second with { Instances = 3, Live = live, Version = first.Version.AddDays(2) };
 
         var named = AppUpdate.GoBack(third, first).Definition!;
         var previous = ServiceRollback.Previous(third, [first, third])!;
 
-        Assert.Equal((first.Task.Cmd, live), (named.Task.Cmd, named.Live));
+        Assert.Equal((first.Task.Cmd, 3, live), (named.Task.Cmd, named.Instances, named.Live));
         Assert.Equal((first.Task.Cmd, live), (previous.Task.Cmd, previous.Live));
         Assert.Equal(second.Live, ServiceRollback.Previous(third, [first, second, third])!.Live);
     }

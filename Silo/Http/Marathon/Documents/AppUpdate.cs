@@ -89,9 +89,9 @@ internal static class AppUpdate
         ExpectedVersion = stored?.Version,
     };
 
-    /// <summary>The edit that returns to a version which the user has named. The live settings stay as they are.</summary>
+    /// <summary>The edit that returns to a version which the user has named. The scale and the live settings stay as they are.</summary>
     public static ServiceEdit GoBack(ServiceDefinition stored, ServiceDefinition version) =>
-        Edit(stored, version.WithLiveSettingsOf(stored));
+        Edit(stored, ServiceRollback.AtScaleOf(stored, version).WithLiveSettingsOf(stored));
 
     /// <summary>The settings without the defaults that depend on other fields, so that those are computed again.</summary>
     private static JsonObject ChosenSettings(ServiceDefinition stored)

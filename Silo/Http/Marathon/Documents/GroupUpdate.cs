@@ -113,8 +113,10 @@ internal sealed class GroupUpdate
         if (app.NonEmptyText("id") is not { } name) return;
 
         var id = ServiceIds.Resolve(name, group);
-        var basis = _reported.GetValueOrDefault(id) ?? _stored.GetValueOrDefault(id);
-        HiddenFieldsLabel.Validate(app, basis);
+        var stored = _stored.GetValueOrDefault(id);
+        var reported = _reported.GetValueOrDefault(id) ?? stored;
+        HiddenFieldsLabel.Validate(app, reported);
+        var basis = reported?.WithLiveSettingsOf(stored!);
         var keepsHidden = _kind == GroupWrite.Marathon || AppUpdate.IsMarathonsReport(app);
         if (keepsHidden && !AppUpdate.IsFullReport(app)) app.AddMissing(AppUpdate.HiddenFields(basis));
     }
