@@ -61,6 +61,10 @@ internal sealed record Deployment
     [Id(14)]
     public ImmutableArray<DeploymentJob> Jobs { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>Whose work it changes. Its names may go to another team later. Empty in formats 1 to 4.</summary>
+    [Id(15)]
+    public ImmutableArray<StoredOwner> Owners { get => field.IsDefault ? [] : field; init; }
+
     public int TotalSteps => Math.Max(Actions.IsEmpty ? 0 : Actions[^1].Step, Jobs.IsEmpty ? 0 : Jobs[^1].Step);
 }
 

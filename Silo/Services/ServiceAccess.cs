@@ -57,9 +57,18 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
     public bool HidesAny(string? principal) => acls.ViewOf(principal).HidesAny;
 
     /// <summary>A principal also sees its own deployments of services that no longer exist.</summary>
-    public static bool Shows(string? principal, Deployment deployment, Func<string, bool> showsService) =>
-        (principal is not null && deployment.Principal == principal)
-        || (deployment is not { Actions: [], Jobs: [_, ..] } && deployment.Actions.All(action => showsService(action.ServiceId)));
+    public bool Shows(string? principal, Deployment deployment, Func<string, bool> showsService)
+    {
+        if (principal is not null && deployment.Principal == principal) return true;
+
+        return deployment is not { Actions: [], Jobs: [_, ..] } && ShowsOwners(principal, deployment)
+            && deployment.Actions.All(action => showsService(action.ServiceId));
+    }
+
+    /// <summary>Without stored owners, only the lock of a running deployment tells that its names have not changed hands.</summary>
+    public bool ShowsOwners(string? principal, Deployment deployment) => deployment.Owners.IsEmpty
+        ? deployment.EndedAt is null || deployment.Actions.IsEmpty || !HidesAny(principal)
+        : deployment.Owners.All(owner => Shows(principal, owner.ToTask()));
 
     public ServicesView Filter(string? principal, ServicesView view)
     {

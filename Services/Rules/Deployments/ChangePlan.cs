@@ -122,6 +122,7 @@ internal sealed class ChangePlan
                 Principal = Change.Principal,
                 Reverts = Reverts,
                 RolledBackFor = Change.RolledBackFor,
+                Owners = [.. ChangedTasks().SelectMany(StoredOwner.Of).Distinct()],
                 Jobs = [.. levels.SelectMany((level, index) => runs[level].Select(job => new DeploymentJob(job.Id, index + 1)))],
                 Actions =
                 [
@@ -133,6 +134,12 @@ internal sealed class ChangePlan
                 ],
             },
         };
+    }
+
+    private IEnumerable<TaskTemplate> ChangedTasks()
+    {
+        var services = Edits.Where(edit => edit.Action is not null).Select(edit => edit.After ?? edit.Before).OfType<ServiceDefinition>();
+        return services.Select(service => service.Task).Concat(Jobs.Runs.Select(job => job.Task));
     }
 
     /// <summary>A service that waits for its step of a deployment still runs the version from before that deployment.</summary>

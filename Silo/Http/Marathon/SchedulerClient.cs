@@ -87,13 +87,13 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
 
     public async Task<ServiceDefinition> Version(string id, string version) =>
         (await Versions(id)).Find(app => app.Version == ParseTime(version))
-        ?? throw new MarathonException(404, $"{Kind} '{id}' does not exist in version {version}");
+        ?? throw new MarathonException(404, $"{Kind} '{id}' does not exist in version {version}; see 'mesos service versions'");
 
     public bool Shows(ServiceDefinition app) => _access.Shows(request.Principal, app);
 
     public async Task<bool> Shows(Deployment deployment) =>
-        !_access.HidesAny(request.Principal) || ServiceAccess.Shows(request.Principal, deployment, _ => false)
-        || ServiceAccess.Shows(request.Principal, deployment, (await ReadSome(deployment.Actions.Select(a => a.ServiceId))).ContainsKey);
+        !_access.HidesAny(request.Principal) || _access.Shows(request.Principal, deployment, _ => false)
+        || _access.Shows(request.Principal, deployment, (await ReadSome(deployment.Actions.Select(a => a.ServiceId))).ContainsKey);
 
     /// <summary>Running and ended deployments, newest first.</summary>
     public async Task<IEnumerable<Deployment>> History(ServicesView visible)

@@ -61,6 +61,22 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
     }
 
     [Fact]
+    public async Task A_team_that_reuses_a_name_does_not_see_its_former_deployments()
+    {
+        var (shop, ads) = (_teams.Api("shop"), _teams.Api("ads"));
+        var former = await shop.Begin("PUT apps/reused", TeamCluster.Work("shop", "'instances':0"), 201);
+        await shop.Ends(former);
+        await shop.Deploy("DELETE apps/reused");
+
+        var own = await ads.Begin("PUT apps/reused", TeamCluster.Work("ads", "'instances':0"), 201);
+
+        var listed = (await ads.Get("deployments?ended=all")).ToJsonString();
+        Assert.Contains(own, listed, StringComparison.Ordinal);
+        Assert.DoesNotContain(former, listed, StringComparison.Ordinal);
+        await ads.Expect(404, $"GET deployments/{former}");
+    }
+
+    [Fact]
     public async Task Teams_in_one_role_get_neither_each_others_tasks_nor_volumes()
     {
         await _teams.Use(JsonNode.Parse($$"""
