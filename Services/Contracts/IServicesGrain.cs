@@ -58,6 +58,10 @@ internal interface IServicesGrain : IGrainWithIntegerKey
     [Alias("ReadJobsPage")]
     Task<ImmutableArray<Job>> ReadJobsPage(string after);
 
+    /// <summary>Reads the jobs that have given way to new work, oldest first, or only the one with this ID.</summary>
+    [Alias("ReadExpiredJobs")]
+    Task<ImmutableArray<ExpiredJob>> ReadExpiredJobs(string? id);
+
     [Alias("ChangeJob"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<JobResult> ChangeJob(JobChange change);
 

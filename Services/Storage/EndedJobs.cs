@@ -28,16 +28,23 @@ internal sealed class EndedJobs(SchedulerState state, JobBook book, StorageLedge
             && run is { LaunchedAt: not null } or { Array.Succeeded: > 0 } or { Array.Failed: > 0 };
     }
 
+    private static IEnumerable<string> NamedBy(Job job)
+    {
+        var parents = job.Active.Where(run => run.IsBlocked).SelectMany(run => run.Parents, (_, parent) => parent.JobId);
+        return job.Definition.Dependencies.Concat(job.Definition.After).Concat(parents);
+    }
+
+    /// <summary>Another owner's work cannot wait for a job, so it does not keep one either.</summary>
     private HashSet<string> NamedJobs()
     {
-        var ofServices = state.Services.Services.Values.SelectMany(service => service.Versions).SelectMany(version => version.Dependencies);
-        var ofGroups = state.Services.Draft.Groups.Values.SelectMany(group => group.Dependencies);
-        var ofJobs = state.Jobs.All.SelectMany(job => job.Definition.Dependencies);
-        var named = ofServices.Concat(ofGroups).Concat(ofJobs).Select(id => id.TrimStart('/')).ToHashSet();
-        foreach (var job in state.Jobs.All)
+        var versions = state.Services.Services.Values.SelectMany(service => service.Versions);
+        var ofServices = versions.SelectMany(version => version.Dependencies, (version, id) => (By: Work.Of(version), Id: id));
+        var ofJobs = state.Jobs.All.SelectMany(NamedBy, (job, id) => (By: Work.Of(job.Definition), Id: id));
+        HashSet<string> named = [];
+        foreach (var (by, id) in ofServices.Concat(ofJobs))
         {
-            named.UnionWith(job.Definition.After);
-            named.UnionWith(job.Active.Where(run => run.IsBlocked).SelectMany(run => run.Parents, (_, parent) => parent.JobId));
+            var job = book.Find(id.TrimStart('/'))?.Definition;
+            if (job is not null && RunGate.MayWaitFor(by, job, state.Access.DefaultUser)) named.Add(job.Id);
         }
 
         return named;
@@ -70,7 +77,7 @@ internal sealed class EndedJobs(SchedulerState state, JobBook book, StorageLedge
         {
             Holding[] rest = [new(principal, SharedPool.Definitions, 1), Rest(SharedPool.JobBytes), Rest(SharedPool.ArrayBytes)];
             var loss = hasResults ? Loss.Results : Loss.Job;
-            found.Add(new(endedAt.Value, loss, Array.FindAll(rest, holding => holding.Amount > 0), turn => RemoveJob(id, turn)));
+            found.Add(new(endedAt.Value, loss, Array.FindAll(rest, holding => holding.Amount > 0), turn => RemoveJob(id, hasResults, turn)));
         }
 
         return found;
@@ -98,11 +105,13 @@ internal sealed class EndedJobs(SchedulerState state, JobBook book, StorageLedge
         if (book.Find(id) is { } job) book.Store(job with { History = job.History.RemoveAll(run => run.Id == runId) }, turn);
     }
 
-    private void RemoveJob(string id, Turn turn)
+    private void RemoveJob(string id, bool hasResults, Turn turn)
     {
         if (book.Find(id) is not { } job) return;
 
         book.Store(JobRules.Delete(job, turn.Now), turn);
+        var last = job.History.FirstOrDefault(run => run.WasWanted)?.State ?? JobRunState.Succeeded;
+        book.Expired.Add(new(id, new(job.Definition.Task.Role, job.Definition.Task.User), turn.Now, last, hasResults), turn);
         turn.ExpiredJobs.Add(id);
     }
 }

@@ -19,7 +19,8 @@ internal sealed class OldVersions(ServiceTable table, StorageLedger ledger) : IE
         var record = service.Record;
         DateTimeOffset?[] named = [record.StableVersion, record.CanaryBase, record.Hold?.Version];
         var versions = service.Copies.Select(copy => (DateTimeOffset?)copy.Task.Version).Concat(named).Distinct();
-        return [.. versions.Select(version => service.Find(version)?.ConfigVersion), .. record.ServedConfigs.TakeLast(ConfigsKept)];
+        var configs = versions.Select(service.Find).Concat(KeptVersions.ForRollback(service)).Select(version => version?.ConfigVersion);
+        return [.. configs, .. record.ServedConfigs.TakeLast(ConfigsKept)];
     }
 
     private IEnumerable<EndedWork> Find(ServiceState service)

@@ -55,7 +55,7 @@ internal static class ServiceRecords
         Restored.Name, Recovery.Name, RecoveryAgent.Name, Grant.Name, Operation.Name, Backups.Name, JobStore.Kind.Name, ArrayBook.Kind.Name,
         ArrayBook.IndexKind.Name, ArrayBook.PageKind.Name, JobLines.Kind.Name, QueueGrant.Kind.Name, AgentHold.Kind.Name,
         UsageLedger.Kind.Name, WithdrawnGrant.Name, QueueGrant.WithdrawnKind.Name, JobStore.RunKind.Name, JobDefinitions.Kind.Name,
-        RemovedUser.Name, LostRight.Name,
+        RemovedUser.Name, LostRight.Name, ExpiredJobs.Kind.Name,
     ];
 
     public static string KeyOf(ServiceDefinition version) => $"{version.Id}@{version.Version.ToUnixTimeMilliseconds()}";

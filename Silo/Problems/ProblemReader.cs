@@ -115,16 +115,19 @@ internal sealed class ProblemReader(
         if (!await scheduler.IsUsed()) return new(default);
         var view = await (only is null ? grains.Services().ReadAll() : grains.Services().Read(only));
         var jobs = await (only is null ? grains.Services().ReadAllJobs() : grains.Services().ReadJobs(only));
+        var expired = await grains.Services().ReadExpiredJobs(only);
+        var deployments = await grains.Services().Deployments(only);
         var hidden = view.Services.Where(one => !shows(one.Definition.Task)).Select(one => one.Definition.Id).ToHashSet();
         return new(default)
         {
             Services = view with { Services = view.Services.RemoveAll(one => hidden.Contains(one.Definition.Id)) },
             Jobs = jobs.RemoveAll(one => !shows(one.Definition.Task)),
-
-            // A deployment's message may be about another team's service in it.
-            Deployments =
-                [.. (await grains.Services().Deployments(only)).Select(one => one.Actions.Length > 1 ? one with { Message = null } : one)],
+            ExpiredJobs = expired.RemoveAll(one => !shows(one.Owner.ToTask())),
+            Deployments = [.. deployments.Select(one => IsOwn(one) ? one : one with { Message = null })],
         };
+
+        // A deployment's message may be about another team's service in it, or about a former one of the same name.
+        bool IsOwn(Deployment deployment) => deployment.Actions.Length <= 1 && deployment.Owners.All(owner => shows(owner.ToTask()));
     }
 
     private async Task<(bool, string[])?> ReadLog()

@@ -89,6 +89,8 @@ internal sealed class ServicesGrain(
 
     public async Task<ImmutableArray<Job>> ReadJobsPage(string after) => _pages.After(after, await FindJobs(null));
 
+    public Task<ImmutableArray<ExpiredJob>> ReadExpiredJobs(string? id) => Read(machine => machine.Jobs.Expired.Read(id));
+
     public Task<JobResult> ChangeJob(JobChange change) =>
         _scheduler.Ask((machine, turn) => machine.Jobs.Change(change, turn), change.Principal);
 

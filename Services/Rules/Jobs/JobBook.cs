@@ -57,12 +57,15 @@ internal sealed class JobBook : IWorkload
         }
 
         Arrays = new(records, _capacity, _usage, _store.Definitions, Find);
+        Expired = new(records);
         Requests = new(this, _graph, state);
         Demands = new RunDemands(this, state);
         _unconfirmed = [.. _jobs.TaskIds, .. Arrays.TaskIds];
     }
 
     public ArrayBook Arrays { get; }
+
+    public ExpiredJobs Expired { get; }
 
     public JobRequests Requests { get; }
 
@@ -109,6 +112,7 @@ internal sealed class JobBook : IWorkload
 
     public void Store(Job job, Turn turn)
     {
+        Expired.Forget(job.Definition.Id, turn);
         var (stored, changes) = Write(job, turn);
         _graph.Propagate(stored, changes, turn);
     }

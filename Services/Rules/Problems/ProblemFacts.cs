@@ -18,6 +18,9 @@ internal sealed record ProblemFacts(DateTimeOffset Now)
 
     public IReadOnlyList<Job> Jobs { get; init; } = [];
 
+    /// <summary>Oldest first.</summary>
+    public IReadOnlyList<ExpiredJob> ExpiredJobs { get; init; } = [];
+
     public IReadOnlyList<SlaveView> Agents { get; init; } = [];
 
     public MachinesView Machines { get; init; } = new();

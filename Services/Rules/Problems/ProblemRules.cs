@@ -15,6 +15,7 @@ internal static class ProblemRules
     [
         .. new WorkProblems(facts).All().Concat(OfMachines(facts)).Concat(OfAgents(facts)).Concat(OfMasters(facts))
             .Concat(ClockProblems.Of(facts)).Concat(UnnamedUserProblems.Of(facts)).Concat(UpgradeProblems.Of(facts))
+            .Concat(ExpiredJobProblems.Of(facts))
             .OrderBy(one => Array.IndexOf(Problem.Kinds, one.Kind)),
     ];
 

@@ -44,6 +44,12 @@ internal sealed class VersionStore
         service.Versions = [version, .. service.Versions];
         turn.Put(ServiceRecords.Version, ServiceRecords.KeyOf(version), version);
 
+        if (service.Versions.Length > VersionsKept)
+        {
+            var wanted = KeptVersions.OfLatestSettings(service).Concat(KeptVersions.ForRollback(service));
+            used.UnionWith(wanted.Select(one => (DateTimeOffset?)one.Version));
+        }
+
         var kept = service.Versions.Where((one, index) => index < VersionsKept || used.Contains(one.Version))
             .SelectMany(one => new[] { one.Version, BaseOf(service, one).Version }).ToHashSet();
         Forget(service, [.. service.Versions.Where(old => !kept.Contains(old.Version))], turn);

@@ -30,8 +30,7 @@ internal sealed class JobRoutes(MarathonRequest request)
             ("GET", []) => Json(Fields(("jobs", (await Read(null)).Where(IsVisible).ToJson(job => JobJson.Write(job, history: 1))))),
             ("POST" or "PUT", []) => await Put(routeId: null, startsRun),
             ("PUT", [var id]) => await Put(id, startsRun),
-            (_, [var id, .. var rest]) =>
-                await Answer((await Read(id)).FirstOrDefault(IsVisible) ?? throw ApiException.NotFound("Job", id), rest),
+            (_, [var id, .. var rest]) => await Answer((await Read(id)).FirstOrDefault(IsVisible) ?? throw await NotFound(id), rest),
             _ => throw request.NoRoute(),
         };
     }
@@ -40,6 +39,14 @@ internal sealed class JobRoutes(MarathonRequest request)
 
     private static JobRun FindRun(Job job, string id) => Runs(job).FirstOrDefault(run => $"{run.Id}" == id)
         ?? throw new MarathonException(404, $"Job '{job.Definition.Id}' has no run {id}, or its historyLimit has dropped that run");
+
+    private async Task<Exception> NotFound(string id)
+    {
+        var expired = await new SchedulerClient(request).Ask(grain => grain.ReadExpiredJobs(id));
+        return expired is [var job] && _access.Shows(request.Principal, job.Owner.ToTask())
+            ? MarathonException.Of(ServiceRefusal.NotFound, $"Job '{id}' does not exist any more: {job.Explain()}")
+            : ApiException.NotFound("Job", id);
+    }
 
     private async Task<IResult> Answer(Job job, string[] parts)
     {

@@ -74,7 +74,8 @@ public sealed class RunStorageTests
         _world.Put("new", huge);
 
         Assert.Equal("new " + string.Join(' ', Enumerable.Range(11, 10).Select(number => $"old{number}")), Jobs);
-        Assert.DoesNotContain(_world.Cluster.Records.Keys, key => key.Key.StartsWith("old30", StringComparison.Ordinal));
+        var left = _world.Cluster.Records.Keys.Where(key => key.Key.StartsWith("old30", StringComparison.Ordinal));
+        Assert.Equal([ExpiredJobs.Kind.Name], left.Select(key => key.Kind));
     }
 
     [Fact]
@@ -275,6 +276,44 @@ public sealed class RunStorageTests
         Age();
         _world.Put("second", Large);
         Assert.Equal("first second small", Jobs);
+
+        _world.FailOver();
+        var expired = _world.Cluster.Machine.Jobs.Expired.Read(null);
+        Assert.Equal([("large", false), ("failed", true)], expired.Select(job => (job.Id, job.HadResults)));
+        var problem = Assert.Single(ProblemRules.Of(new(expired[1].At) { ExpiredJobs = expired }));
+        Assert.Equal("job failed was removed with its results", problem.Summary);
+        Assert.Empty(ProblemRules.Of(new(expired[1].At.AddDays(2)) { ExpiredJobs = expired }));
+    }
+
+    [Theory]
+    [InlineData("ada", "ended"), InlineData("bob", "new")]
+    public void Only_the_owners_work_keeps_a_job_that_it_names(string role, string left)
+    {
+        Finish("ended", $"'role': 'ada', {Large}");
+        _world.Deploy("web", $"'role': '{role}', 'instances': 0, 'dependencies': ['/ended']");
+        _world.FinishAll();
+        Age();
+        LeaveRoom(1000);
+
+        _world.TryPut("new", Large);
+
+        Assert.Equal(left, Jobs);
+    }
+
+    [Fact]
+    public void Scaling_does_not_push_out_the_earlier_settings()
+    {
+        for (var version = 1; version <= 3; version++) _world.Deploy("web", $"'labels': {{'v': '{version}'}}");
+        for (var step = 0; step <= VersionStore.VersionsKept; step++)
+        {
+            _world.Deploy("web", $"'labels': {{'v': '3'}}, 'instances': {2 - (step % 2)}");
+        }
+
+        _world.FailOver();
+
+        var service = _world.Cluster.Machine.State.Services.Services["/web"];
+        var proven = service.Versions.Where(version => service.Record.ServedConfigs.Contains(version.ConfigVersion));
+        Assert.Equal(["3", "2", "1"], proven.Select(version => version.Task.Labels[0].Value).Distinct());
     }
 
     [Fact]
