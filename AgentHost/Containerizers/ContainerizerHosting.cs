@@ -18,6 +18,9 @@ internal static class ContainerizerHosting
 
     public static string ExecutorPath { get; } = Path.Combine(LibexecDirectory, "mesos-executor");
 
+    public static string VolumeHelperPath { get; } =
+        Path.Combine(AppContext.BaseDirectory, "volume-helper", VolumeSteps.HelperProtocol.Program);
+
     /// <exception cref="ContainerizerException">The flags contradict each other.</exception>
     /// <exception cref="IsolatorException">This machine cannot isolate so.</exception>
     public static IServiceCollection AddContainerizers(

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MesosOrleans.AgentHost.HealthChecks;
 using MesosOrleans.Protocol;
 
@@ -39,6 +40,15 @@ internal sealed class CheckResults(AgentTable table, TaskUpdates updates)
             var status = update.Status with { Healthy = task.Summary.Statuses[^1].Healthy };
             updates.Enter(executor, task, update with { Status = status }, now, effects);
         }
+    }
+
+    /// <summary>The helper of a volume operation tells the scheduler how far it is.</summary>
+    public void HelperReported(ContainerId container, ImmutableArray<byte> data, DateTimeOffset now, AgentEffects effects)
+    {
+        if (table.Find(container)?.Launched.Values.FirstOrDefault() is not { } task || Runs(task) is not { } executor) return;
+
+        var update = updates.Made(executor.Framework.Id, task.Info, executor, TaskState.Running, null, reason: null, now);
+        updates.Enter(executor, task, update with { Status = update.Status with { Data = data } }, now, effects);
     }
 
     /// <summary>The executor of a task that runs on; null: what is found of it is of no interest any more.</summary>

@@ -24,11 +24,14 @@ internal static class SecretCommands
     private static readonly Flag<bool> Force =
         Flag.Bool("force", false, "Also starts a new key if the old one is lost.").FromCommandLineOnly();
 
+    private static readonly Flag<bool> Overwrite =
+        Flag.Bool("force", false, "Also replaces the password of backups, without changing their repository.").FromCommandLineOnly();
+
     public static readonly Command[] All =
     [
         Verb("secret", "list", "Lists secrets and their users, without values.", List, OnlyRole),
         Verb("secret", "set NAME [FILE]", "Stores a file unchanged, or standard input. A single line of input loses its newline.",
-            Set, Role, Restart, ServiceSession.Wait, ServiceSession.Timeout),
+            Set, Role, Restart, Overwrite, ServiceSession.Wait, ServiceSession.Timeout),
         Verb("secret", "remove NAME", "Removes a secret that nothing uses.",
             session => session.Change(HttpMethod.Delete, $"secrets/{session.Name}{Query(session, Role)}"), Role),
         Verb("secret", "rotate-key", "Encrypts all secrets with a new key.",
@@ -41,14 +44,19 @@ internal static class SecretCommands
     private static async Task List(ServiceSession session)
     {
         var secrets = await session.List<SecretAnswer>($"secrets{Query(session, OnlyRole)}", ["NAME", "ROLE", "VERSION", "USED_BY"],
-            one => [one.Name, one.Role, Time(one.Version), string.Join(',', one.Services.Concat(one.Jobs))]);
+            one => [one.Name, one.Role, Time(one.Version), string.Join(',', UsersOf(one))]);
         foreach (var one in secrets.Where(one => one.Problem is not null))
             ServiceSession.Report($"{one.Name} of role {one.Role} is unusable: {one.Problem}");
     }
 
+    private static IEnumerable<string> UsersOf(SecretAnswer secret) =>
+        secret.Services.Concat(secret.Jobs).Concat((secret.Backups ?? []).Select(id => $"backup:{id}"));
+
     private static async Task Set(ServiceSession session)
     {
         var route = $"secrets/{session.Name}{Query(session, Role)}";
+        if (session.Values.Get(Overwrite)) route += (route.Contains('?') ? "&" : "?") + "force=true";
+
         var value = session.Values.Positional is [_, not "-" and var file] ? ReadFile(file) : HiddenInput.Read("Value", MaxValueBytes);
         if (session.Values.Get(Restart)) await CheckRolls(session, route, value);
 

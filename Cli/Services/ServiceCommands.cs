@@ -22,6 +22,9 @@ internal static class ServiceCommands
     private static readonly Flag<bool> DestroyVolumes =
         Flag.Bool("destroy_volumes", false, "Allows the removal of services with persistent volumes and their data.").FromCommandLineOnly();
 
+    private static readonly Flag<bool> DeleteBackups =
+        Flag.Bool("delete_backups", false, "Agrees to a lower backup.keep, with which a backup deletes others.").FromCommandLineOnly();
+
     private static readonly Flag<bool> Prune = Flag.Bool("prune", false,
         "Removes the services and jobs of the file's group that the file lacks. Their volumes stay.").FromCommandLineOnly();
 
@@ -34,7 +37,7 @@ internal static class ServiceCommands
     [
         Of("list", "Lists the services. This is the default.", List),
         Of("run [FILE]", "Creates or updates services from flags, or from a file in YAML, Marathon's JSON or Compose's format.",
-            Run, [.. DefinitionFlags.Service.Flags, Prune, Force, .. Waiting]),
+            Run, [.. DefinitionFlags.Service.Flags, Prune, Force, DeleteBackups, .. Waiting]),
         Of("plan [FILE]", "Shows what 'run' would change, and changes nothing.", Plan, [.. DefinitionFlags.Service.Flags, Prune]),
         ConvertCommand.Command,
         Of("status NAME", "Shows a service with its last deployment and its copies, or a group.", Named(Status, GroupCommands.Status)),
@@ -154,7 +157,25 @@ internal static class ServiceCommands
     private static async Task<SiloAnswer> Submit(
         ServiceSession session, JsonNode definition, Func<string, string> locate, bool isCheckOnly = false)
     {
-        var check = isCheckOnly ? "&checkOnly=true" : "";
+        var agreed = session.Values.Get(DeleteBackups) || (isCheckOnly && !Console.IsInputRedirected);
+        try
+        {
+            return await Submit(session, definition, locate, isCheckOnly, agreed);
+        }
+        catch (SiloException e) when (e.Code == RefusalCodes.DeletesBackups && !Console.IsInputRedirected)
+        {
+            var plan = await session.Send(HttpMethod.Post, FileRoute(session, "dryRun=true"), definition, locate);
+            var warnings = plan.Read<ChangeAnswer>().Warnings ?? [];
+            if (!await Question.Confirm($"{warnings.LastOrDefault()} Go on?", session.Cancel)) throw;
+
+            return await Submit(session, definition, locate, isCheckOnly, deletesBackups: true);
+        }
+    }
+
+    private static async Task<SiloAnswer> Submit(
+        ServiceSession session, JsonNode definition, Func<string, string> locate, bool isCheckOnly, bool deletesBackups)
+    {
+        var check = (isCheckOnly ? "&checkOnly=true" : "") + (deletesBackups ? "&deleteBackups=true" : "");
         try
         {
             return await session.Send(HttpMethod.Post, FileRoute(session, Forced(session) + check), definition, locate);
@@ -213,7 +234,7 @@ internal static class ServiceCommands
         {
             ServiceSession.Report(session.Values.IsGiven(To)
                 ? $"{session.Name} has that configuration already; --to keeps instances, backup, moveOnDrain, priority and preemptible"
-                : $"{session.Name} has gone back already; --to names any other version");
+                : $"{session.Name} has gone back already, or its last change was of backup, which stays; --to names any other version");
             return;
         }
 

@@ -33,6 +33,9 @@ internal enum ServiceRefusal
 
     /// <summary>The principal's share of a pool has no room now.</summary>
     Full,
+
+    /// <summary>The change would delete backups, and the user has not agreed to that.</summary>
+    DeletesBackups,
 }
 
 internal enum ProbeProtocol

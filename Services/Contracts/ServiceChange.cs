@@ -55,6 +55,10 @@ internal sealed record ServiceChange
     /// <summary>A deployment that is in the way refuses this dry run, as it would the change. A mere plan looks past it.</summary>
     [Id(13)]
     public bool HeedsLocks { get; init; }
+
+    /// <summary>The user has agreed that a lower <c>keep</c> deletes backups.</summary>
+    [Id(14)]
+    public bool MayDeleteBackups { get; init; }
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.ServiceEdit")]

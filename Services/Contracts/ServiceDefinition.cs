@@ -96,6 +96,11 @@ internal sealed record ServiceDefinition
         },
     };
 
+    /// <summary>
+    /// No way back changes the backups, because an earlier <c>keep</c> would delete some, and an earlier version may take none.
+    /// </summary>
+    public ServiceDefinition WithBackupOf(ServiceDefinition current) => this with { Live = Live with { Backup = current.Live.Backup } };
+
     // Formats 2 to 4 stored the following five without Live. A new live setting needs no property here.
     // Orleans cannot call a custom init accessor, so they have setters, which nothing but it and initializers may use.
     [Id(14)]

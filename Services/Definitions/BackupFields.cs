@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services.Jobs;
 using static MesosOrleans.Services.Definitions.MarathonJson;
@@ -7,7 +8,7 @@ using static MesosOrleans.Services.Definitions.MarathonJson;
 namespace MesosOrleans.Services.Definitions;
 
 /// <summary>Reads and writes <c>backup</c> of an app or a pod.</summary>
-internal static class BackupFields
+internal static partial class BackupFields
 {
     private const int MaxKept = 10_000;
 
@@ -27,9 +28,8 @@ internal static class BackupFields
         app.Check(
             backup.Has("stop") || policy.Before is not null, "backup",
             "must say how to get a consistent state: give 'stop: true', a command as 'before', or 'stop: false' to copy files in use");
-        var hasHooks = policy.Before is not null || policy.After is not null;
-        backup.Check(!hasHooks || !policy.StopsCopy, "stop", "excludes before and after, which run inside the copy");
-        backup.Check(!hasHooks || !GroupVolumes.IsHolder(service), "before", "is not for a shared volume: use 'stop'");
+        backup.Check(!policy.HasHooks || !policy.StopsCopy, "stop", "excludes before and after, which run inside the copy");
+        backup.Check(!policy.HasHooks || !GroupVolumes.IsHolder(service), "before", "is not for a shared volume: use 'stop'");
     }
 
     public static JsonObject? Write(BackupPolicy? policy) => policy is null ? null : Fields(
@@ -37,7 +37,8 @@ internal static class BackupFields
         ("passwordSecret", policy.PasswordSecret), ("env", Write(policy.Env)), ("secretEnv", Write(policy.SecretEnv)),
         ("keep", Fields([.. policy.Keep.Select(one => (one.Period, (JsonNode?)one.Count))])),
         ("stop", policy.StopsCopy), ("before", policy.Before), ("after", policy.After),
-        ("mem", policy.Mem), ("timeLimitSeconds", policy.TimeLimitSeconds));
+        ("mem", policy.Mem), ("timeLimitSeconds", policy.TimeLimitSeconds), ("stopLimitSeconds", policy.StopLimitSeconds),
+        ("verifySeconds", policy.VerifySeconds));
 
     private static string? ZoneOf(BackupPolicy policy) => policy.Cron is null ? null : policy.TimeZone;
 
@@ -63,6 +64,8 @@ internal static class BackupFields
             StopsCopy = backup.Bool("stop") ?? false,
             Mem = backup.Number("mem", min: 32) ?? defaults.Mem,
             TimeLimitSeconds = backup.Number("timeLimitSeconds", min: 1) ?? defaults.TimeLimitSeconds,
+            StopLimitSeconds = backup.Number("stopLimitSeconds", min: 1),
+            VerifySeconds = backup.Number("verifySeconds"),
         };
         backup.Check(cron is not null || zone is null, "timeZone", "needs cron");
         JobJson.ValidateCron(backup, cron, policy.TimeZone, DateTimeOffset.UnixEpoch);
@@ -75,6 +78,8 @@ internal static class BackupFields
         var isSecret = policy.SecretEnv.Any(one => one.Key == BackupPolicy.RepositoryVariable);
         backup.Check(policy.Repository is not null || isSecret, "repository", "is required");
         backup.Check(policy.Repository is null || !isSecret, "repository", "is given in secretEnv too: remove one");
+        backup.Check(!Login.IsMatch(policy.Repository ?? ""), "repository", "has a password, which all who see the service could read: "
+            + $"store the URL with 'mesos secret set', and name that secret in secretEnv as {BackupPolicy.RepositoryVariable}");
 
         // A relative path would lie in the helper's sandbox, and be deleted with it.
         var path = policy.Repository?.Split(':', 2) switch { ["local", var rest] => rest, [var whole] => whole, _ => null };
@@ -84,12 +89,13 @@ internal static class BackupFields
     private static ImmutableArray<Label> ReadVariables(JsonFields backup, string field)
     {
         var variables = backup.Map(field);
-        foreach (var (name, _) in variables)
+        foreach (var (name, value) in variables)
         {
             var isTaken = name.StartsWith("MESOS_", StringComparison.Ordinal) || name == BackupPolicy.PasswordVariable
                 || (field == "env" && name == BackupPolicy.RepositoryVariable);
             backup.Object(field).Check(!isTaken, name, "is set by the scheduler: use repository and passwordSecret");
             backup.Object(field).Check(!name.Contains('='), name, "must not have '=' in its name");
+            backup.Object(field).Check(!Login.IsMatch(value), name, "has a password: store it as a secret, and name that in secretEnv");
         }
 
         return [.. variables.Select(one => new Label(one.Key, one.Value))];
@@ -102,4 +108,8 @@ internal static class BackupFields
         backup.Check(!kept.IsEmpty, "keep", $"must keep something: give a number for one of {string.Join(", ", Periods)}");
         return kept;
     }
+
+    /// <summary>A URL with a user and a password. Digits and a slash after the colon are a port.</summary>
+    [GeneratedRegex(@"://[^/@:\[]*:([^0-9/]|[0-9]+[^0-9/]).*@|://[^/@:\[]*:[0-9]*@", RegexOptions.NonBacktracking)]
+    private static partial Regex Login { get; }
 }

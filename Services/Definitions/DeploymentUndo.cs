@@ -26,7 +26,7 @@ internal static class DeploymentUndo
         var config = ServiceRollback.Proven(service, earlier, []).FirstOrDefault();
         if (config is null) return null;
 
-        config = config.WithLiveSettingsOf(former);
+        config = config.WithLiveSettingsOf(former).WithBackupOf(current);
         var count = isLatest ? former : current;
         return config.EveryAgent == count.EveryAgent ? config with { Instances = count.Instances } : config;
     }

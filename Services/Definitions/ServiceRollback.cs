@@ -16,7 +16,9 @@ internal static class ServiceRollback
     public static bool HasSameSettings(ServiceDefinition one, ServiceDefinition other) =>
         JsonNode.DeepEquals(AppWriter.WriteSettings(one with { Instances = other.Instances }), AppWriter.WriteSettings(other));
 
-    /// <summary>With <c>everyAgent</c> the number of copies means something else, so it is kept only if both versions agree on that.</summary>
+    /// <summary>
+    /// With <c>everyAgent</c> the number of copies means something else, so it is kept only if both versions agree on that.
+    /// </summary>
     public static ServiceDefinition AtScaleOf(ServiceDefinition current, ServiceDefinition version) =>
         version.EveryAgent == current.EveryAgent ? version with { Instances = current.Instances } : version;
 
@@ -26,7 +28,7 @@ internal static class ServiceRollback
 
     /// <summary>
     /// The newest version with other settings, at the current scale. Versions that only scaled or restarted are skipped. The live settings
-    /// stay, unless they are all that differs.
+    /// stay, unless they are all that differs. Even then the backups stay as they are.
     /// </summary>
     public static ServiceDefinition? Previous(ServiceDefinition current, IEnumerable<ServiceDefinition> versions)
     {
@@ -37,7 +39,7 @@ internal static class ServiceRollback
         if (previous is null) return null;
 
         var kept = previous.WithLiveSettingsOf(current);
-        return HasSameSettings(kept, current) ? previous : kept;
+        return HasSameSettings(kept, current) ? previous.WithBackupOf(current) : kept;
     }
 
     /// <summary>Leaves out the versions whose deployment is known to have failed or been cancelled.</summary>

@@ -38,7 +38,7 @@ internal static class StoredSizes
         ServiceGroup group => Of(group),
         Deployment deployment => Of(deployment),
         VolumeOperation operation => Of(operation),
-        BackupRecord backups => Fixed + backups.Copies.Sum(copy => Fixed + OfText(copy.Failure) + OfItems(copy.Entries.Length)),
+        BackupRecord backups => Fixed + backups.Copies.Sum(Of),
         UsageRecord usage => Fixed + OfItems(usage.Days.Length),
         Routing.PublishGrant grant => Fixed + OfTexts([.. grant.Ports, .. grant.Hosts, .. grant.SharedPorts]),
         QueueGrant grant => Fixed + OfTexts(grant.WebhookHosts),
@@ -109,9 +109,17 @@ internal static class StoredSizes
         + deployment.Actions.Sum(action => PerLine + OfText(action.ServiceId))
         + deployment.Jobs.Sum(job => PerLine + OfTexts(job.JobId, job.TaskId, job.AwaitedService));
 
-    private static long Of(VolumeOperation operation) => DefinitionSizes.PerTask + OfTexts(operation.Message, operation.Result)
-        + Of(operation.Source) + Of(operation.Target) + Of(operation.Request.Policy)
-        + (operation.Helpers.Length * Fixed) + OfItems(operation.Entries.Length);
+    private static long Of(VolumeOperation operation) => DefinitionSizes.PerTask + Of(operation.Source) + Of(operation.Target)
+        + OfTexts([operation.Message, operation.HelperWait, operation.Remark, .. operation.Scratches]) + Of(operation.Request.Policy)
+        + operation.Helpers.Sum(helper => Fixed + OfText(helper.Result)) + operation.Entries.Append(operation.Backup).Sum(Of);
+
+    private static long Of(CopyBackups copy) => Fixed + copy.Entries.Sum(Of)
+        + OfTexts([copy.Failure, copy.Series, copy.MovedTo, copy.Loss, copy.ProofFailure, copy.PruneFailure, .. copy.FailedOperations])
+        + OfTexts([.. copy.Damage]);
+
+    private static long Of(BackupEntry? entry) => entry is null
+        ? 0
+        : Fixed + OfTexts(entry.Series, entry.Operation, entry.OtherCluster) + entry.Volumes.Sum(volume => PerItem + OfTexts(volume.Path));
 
     private static long Of(Attributes attributes) => attributes.IsEmpty ? 0 : attributes.List.Sum(one => OfTexts(one.Name, one.ValueText));
 

@@ -95,7 +95,14 @@ internal sealed record SecretBatch(NamedSecret[] Entries);
 
 internal sealed record NamedSecret(string Name, byte[] Value, string? Role = null);
 
-internal sealed record SecretAnswer(string Name, string Role, DateTimeOffset Version, string[] Services, string[] Jobs, string? Problem);
+internal sealed record SecretAnswer(string Name, string Role, DateTimeOffset Version, string[] Services, string[] Jobs, string? Problem)
+{
+    /// <summary>The services whose backups use it.</summary>
+    public string[]? Backups { get; init; }
+
+    /// <summary>Those of them whose repositories have it as their password.</summary>
+    public string[]? Unlocks { get; init; }
+}
 
 internal sealed record AuditAnswer(
     long Number, DateTimeOffset At, string? Principal, string Source, string Action, string Target, string Result);

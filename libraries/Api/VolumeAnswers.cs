@@ -2,9 +2,9 @@ using System.Text.Json.Serialization;
 
 namespace MesosOrleans.Api;
 
-/// <summary>An export, import, backup, list, restore or move at <c>/v2/volume-operations</c>.</summary>
+/// <summary>An operation at <c>/v2/volume-operations</c>.</summary>
 /// <param name="Id">What <c>mesos volumes cancel</c> takes.</param>
-/// <param name="Kind">One of those six words.</param>
+/// <param name="Kind">export, import, backup, list, verify, restore, move, revert or password.</param>
 /// <param name="Copy">Such as <c>shop/db#0</c>.</param>
 /// <param name="State">running, succeeded, failed or cancelled.</param>
 /// <param name="RequestedAt">When the scheduler stored the request.</param>
@@ -20,6 +20,9 @@ internal sealed record VolumeOperationAnswer(
 
     /// <summary>When the copy was told to stop.</summary>
     public DateTimeOffset? StoppedAt { get; init; }
+
+    /// <summary>How long a backup has kept its copy stopped.</summary>
+    public double? StoppedSeconds { get; init; }
 
     public string? Step { get; init; }
 
@@ -51,7 +54,28 @@ internal sealed record VolumeOperationAnswer(
 
 internal sealed record VolumeOperationList([property: JsonRequired] VolumeOperationAnswer[] Operations);
 
-internal sealed record BackupAnswer(string Copy, string Id, DateTimeOffset Time);
+internal sealed record BackupAnswer(string Copy, string Id, DateTimeOffset Time)
+{
+    /// <summary>good, unchecked or damaged.</summary>
+    public string? State { get; init; }
 
-/// <summary>The backups that the repository had after the last backup or list, newest first.</summary>
+    /// <summary>When the repository last had all that it refers to.</summary>
+    public DateTimeOffset? CheckedAt { get; init; }
+
+    /// <summary>When all its data was last read.</summary>
+    public DateTimeOffset? ReadAt { get; init; }
+
+    public long? Bytes { get; init; }
+
+    /// <summary>The volume, under the ID that it had before any move.</summary>
+    public string? Volume { get; init; }
+
+    /// <summary>The container paths of its volumes.</summary>
+    public string[]? Paths { get; init; }
+
+    /// <summary>The ID of the cluster that has made it, if that is another one.</summary>
+    public string? OtherCluster { get; init; }
+}
+
+/// <summary>The backups in the cluster's record, newest first.</summary>
 internal sealed record BackupList([property: JsonRequired] BackupAnswer[] Backups);

@@ -53,6 +53,7 @@ internal static class LaunchArguments
         if (spec.GoesOn) yield return "--goes-on";
         if (spec.Argv0 is { } name) yield return $"--argv0={name}";
         if (spec.IsHelper) yield return $"--helper={spec.Argv[0]}";
+        if (spec.EndsItsChildren) yield return "--relay";
         yield return "--";
         foreach (var word in Prlimit.BeforeCommand(spec.Rlimits)) yield return word;
         foreach (var argument in spec.Argv) yield return argument;

@@ -15,6 +15,9 @@ internal sealed record LaunchSpec
     /// <summary>Whether the program is the agent's own. Any user may then start it, even from a private folder.</summary>
     public bool IsHelper { get; init; }
 
+    /// <summary>Only the command gets SIGTERM, because its children need another signal to clean up.</summary>
+    public bool EndsItsChildren { get; init; }
+
     /// <summary>All of it: nothing of the agent's own environment is added.</summary>
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 

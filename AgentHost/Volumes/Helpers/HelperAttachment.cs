@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.Protocol;
+using MesosOrleans.VolumeSteps;
 
 namespace MesosOrleans.AgentHost.Volumes.Helpers;
 
@@ -12,7 +14,7 @@ namespace MesosOrleans.AgentHost.Volumes.Helpers;
 /// </summary>
 internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachments volumes, TimeProvider time) : IContainerAttachment
 {
-    private const int MaxResultBytes = 16 << 10, MaxErrorBytes = 600;
+    private const int MaxErrorBytes = 600;
 
     private static readonly TimeSpan AfterTimeout = TimeSpan.FromMinutes(10);
 
@@ -31,10 +33,9 @@ internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachme
         var helper = setup.Helper!;
         _candidates[spec.Id] = true;
         var layout = new VolumeLayout(services.GetRequiredService<ContainerSettings>().WorkDirectory);
-        foreach (var mount in helper.IsExclusive ? setup.Mounts : [])
-        {
-            await volumes.WhenAlone(layout.DirectoryOf(mount), spec.Id, cancel);
-        }
+        string[] directories = [.. setup.Mounts.Select(layout.DirectoryOf)];
+        var requests = new HelperRequests(services.GetRequiredService<ExecutorService>(), volumes, spec.Id, directories, time);
+        if (helper.IsExclusive) await requests.WhenAlone(cancel);
 
         if (helper.Hooks is { Before: { } before } hooks
             && await Hooks.Run("before", before, spec.FrameworkId, hooks.TaskId, cancel) is { } failure)
@@ -42,7 +43,15 @@ internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachme
             throw new ContainerizerException(failure);
         }
 
-        return Streams.Open(spec, helper);
+        var link = await services.GetRequiredService<AgentMaster>().Connection.Value.WaitAsync(cancel);
+        var door = Streams.Open(spec.Id, helper);
+        _ = requests.Serve(door);
+        return WithProgram(spec, new()
+        {
+            [HelperProtocol.PortVariable] = $"{door.Port}",
+            [HelperProtocol.SecretVariable] = door.Secret,
+            [HelperProtocol.ClusterVariable] = link.ClusterId ?? "",
+        });
     }
 
     public Task Detach(ContainerId container)
@@ -69,8 +78,24 @@ internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachme
         }
 
         return isSuccess
-            ? (end, OutputFileStore.Tail(Path.Combine(sandbox.Directory, VolumeHelper.ResultFile), 0, MaxResultBytes))
+            ? (end, OutputFileStore.Tail(Path.Combine(sandbox.Directory, HelperProtocol.ResultFile), 0, HelperProtocol.MaxResultBytes))
             : (end, OutputFileStore.Tail(sandbox.Errors, 0, MaxErrorBytes));
+    }
+
+    /// <summary>The last word of the task's command names the work, and the program is always the agent's own.</summary>
+    private static ContainerSpec WithProgram(ContainerSpec spec, Dictionary<string, string> variables)
+    {
+        var path = ContainerizerHosting.VolumeHelperPath;
+        ImmutableArray<string> arguments = [HelperProtocol.Program, spec.Command.Split(' ')[^1]];
+        if (spec.External is { Task: { Command: { } command } task } request)
+        {
+            var added = variables.Select(one => new EnvironmentVariable(one.Key, one.Value));
+            command = command with { Shell = false, Value = path, Arguments = arguments, Environment = [.. command.Environment, .. added] };
+            spec = spec with { External = request with { Task = task with { Command = command } } };
+        }
+
+        var environment = spec.Environment.ExceptBy(variables.Keys, one => one.Key).Concat(variables).ToDictionary();
+        return spec with { Command = path, Arguments = arguments, Environment = environment };
     }
 
     private (FrameworkId Framework, VolumeHelper Helper)? Find(ContainerId container) =>

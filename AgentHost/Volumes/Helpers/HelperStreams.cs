@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
-using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.Connection;
 using MesosOrleans.Exec;
 using MesosOrleans.Protocol;
@@ -19,20 +18,13 @@ internal sealed class HelperStreams(AgentMaster master, IHostApplicationLifetime
         VolumeHelper.Route, "Upgrades to a connection with the task of an export, an import or a move.",
         $"The header {VolumeHelper.TokenHeader} must have the operation's token.");
 
-    public ContainerSpec Open(ContainerSpec spec, VolumeHelper helper)
+    public HelperDoor Open(ContainerId container, VolumeHelper helper)
     {
-        if (helper is { TokenHash: null, Peer: null }) return spec;
-
         var door = new HelperDoor(time);
-        _doors[spec.Id] = (door, helper.TokenHash);
+        _doors[container] = (door, helper.TokenHash);
         if (helper.Peer is { } peer) _ = Dial(door, peer);
 
-        var variables = new Dictionary<string, string>(spec.Environment)
-        {
-            [VolumeHelper.PortVariable] = $"{door.Port}",
-            [VolumeHelper.SecretVariable] = door.Secret,
-        };
-        return spec with { Environment = variables };
+        return door;
     }
 
     public void Close(ContainerId container)

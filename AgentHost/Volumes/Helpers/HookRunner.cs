@@ -22,7 +22,7 @@ internal sealed class HookRunner(
 
         var spec = new ExecSpec
         {
-            Command = new() { Value = command },
+            Command = HookCommand.Of(command),
             Sandbox = place.Sandbox,
             Place = place.Directory,
             Environment = place.Environment,

@@ -9,6 +9,8 @@ internal sealed record BackupPolicy
 {
     public const string RepositoryVariable = "RESTIC_REPOSITORY", PasswordVariable = "RESTIC_PASSWORD";
 
+    public const double DefaultStopLimitSeconds = 600, DefaultVerifySeconds = 7 * 24 * 3600;
+
     /// <summary>Null if backups start only on request.</summary>
     [Id(0)]
     public string? Cron { get; init; }
@@ -50,59 +52,21 @@ internal sealed record BackupPolicy
     [Id(11)]
     public double TimeLimitSeconds { get; init; } = 12 * 3600;
 
+    /// <summary>The longest stop, after the copy's grace period. Null is the default.</summary>
+    [Id(12)]
+    public double? StopLimitSeconds { get; init; }
+
+    /// <summary>The time between two trial restores. Null is the default, and 0 means never.</summary>
+    [Id(13)]
+    public double? VerifySeconds { get; init; }
+
+    public TimeSpan ProofInterval => TimeSpan.FromSeconds(VerifySeconds ?? DefaultVerifySeconds);
+
+    public bool HasHooks => Before is not null || After is not null;
+
     /// <summary>Equal for two policies that use one repository, as far as the scheduler can tell.</summary>
     public string RepositoryKey => Repository ?? $"secret {SecretEnv.FirstOrDefault(one => one.Key == RepositoryVariable)?.Value}";
 }
 
 [GenerateSerializer, Immutable, Alias("mesos.KeptBackups")]
 internal sealed record KeptBackups([property: Id(0)] string Period, [property: Id(1)] int Count);
-
-/// <summary>What the scheduler remembers of a service's backups.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.BackupRecord")]
-internal sealed record BackupRecord
-{
-    /// <summary>Since when the service has had this schedule and repository.</summary>
-    [Id(0)]
-    public DateTimeOffset Since { get; init; }
-
-    /// <summary>The schedule's occurrences up to this time are done.</summary>
-    [Id(1)]
-    public DateTimeOffset PlannedUntil { get; init; }
-
-    [Id(2)]
-    public required string RepositoryKey { get; init; }
-
-    /// <summary>The schedule and its time zone. It is null while the service has none, or is suspended.</summary>
-    [Id(3)]
-    public string? Schedule { get; init; }
-
-    [Id(4)]
-    public ImmutableArray<CopyBackups> Copies { get => field.IsDefault ? [] : field; init; }
-}
-
-[GenerateSerializer, Immutable, Alias("mesos.CopyBackups")]
-internal sealed record CopyBackups([property: Id(0)] int Number)
-{
-    /// <summary>When the last backup that succeeded began.</summary>
-    [Id(1)]
-    public DateTimeOffset? SucceededAt { get; init; }
-
-    /// <summary>Null unless the last backup has failed.</summary>
-    [Id(2)]
-    public string? Failure { get; init; }
-
-    /// <summary>The newest backups in the repository when it was last read, oldest first.</summary>
-    [Id(3)]
-    public ImmutableArray<BackupEntry> Entries { get => field.IsDefault ? [] : field; init; }
-}
-
-/// <param name="Id">restic's short ID of the snapshot.</param>
-/// <param name="Time">When it began.</param>
-[GenerateSerializer, Immutable, Alias("mesos.BackupEntry")]
-internal sealed record BackupEntry([property: Id(0)] string Id, [property: Id(1)] DateTimeOffset Time);
-
-/// <summary>How the backups of one copy are doing.</summary>
-[GenerateSerializer, Immutable, Alias("mesos.BackupHealth")]
-internal sealed record BackupHealth(
-    [property: Id(0)] int Number, [property: Id(1)] DateTimeOffset? SucceededAt, [property: Id(2)] string? Failure,
-    [property: Id(3)] DateTimeOffset? OverdueAt);

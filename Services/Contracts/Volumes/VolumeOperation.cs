@@ -11,6 +11,9 @@ internal enum VolumeOperationKind
     List,
     Restore,
     Move,
+    Verify,
+    Revert,
+    Password,
 }
 
 internal enum VolumeOperationState
@@ -34,6 +37,11 @@ internal enum VolumeStep
     CopyLive,
     CopyFinal,
     Switch,
+    Check,
+    Verify,
+    Choose,
+    Reclaim,
+    Password,
 }
 
 /// <summary>What a person, a schedule or a drain wants done with the volumes of one copy.</summary>
@@ -56,7 +64,7 @@ internal sealed record VolumeRequest(
     [Id(6)]
     public string? TokenHash { get; init; }
 
-    /// <summary>The repository of a backup, a list or a restore.</summary>
+    /// <summary>The repository, for the kinds that use one.</summary>
     [Id(7)]
     public BackupPolicy? Policy { get; init; }
 
@@ -64,7 +72,7 @@ internal sealed record VolumeRequest(
     [Id(8)]
     public string? From { get; init; }
 
-    /// <summary>The ID of the backup to restore. Null takes the newest.</summary>
+    /// <summary>The ID of the backup to restore or verify. Null takes the newest.</summary>
     [Id(9)]
     public string? Backup { get; init; }
 
@@ -74,6 +82,29 @@ internal sealed record VolumeRequest(
     [Id(11)]
     public bool IsScheduled { get; init; }
 
+    /// <summary>A person has said that the repository may lack the copy's earlier backups, or not exist.</summary>
+    [Id(12)]
+    public bool IsNewRepository { get; init; }
+
+    /// <summary>The longest stop of a move. Null is the default.</summary>
+    [Id(13)]
+    public double? StopLimitSeconds { get; init; }
+
+    /// <summary>The instance ID of the volumes that a revert returns to.</summary>
+    [Id(14)]
+    public string? FormerInstance { get; init; }
+
+    /// <summary>A change of the password takes the former one away.</summary>
+    [Id(15)]
+    public bool RemovesFormerKey { get; init; }
+
+    /// <summary>The copy whose backups are meant.</summary>
+    public (string ServiceId, int Number) Subject => From?.Split('#') is [var id, var number]
+        ? ("/" + id, int.Parse(number, System.Globalization.CultureInfo.InvariantCulture))
+        : (ServiceId, Number);
+
+    public bool NeedsOnlyRepository => Kind is VolumeOperationKind.List or VolumeOperationKind.Verify or VolumeOperationKind.Password;
+
     public string CopyName => $"{ServiceId[1..]}#{Number}";
 
     public bool FillsVolumes => Kind is VolumeOperationKind.Import or VolumeOperationKind.Restore or VolumeOperationKind.Move;
@@ -81,7 +112,7 @@ internal sealed record VolumeRequest(
     public bool ReadsVolumes => Kind is VolumeOperationKind.Export or VolumeOperationKind.Backup or VolumeOperationKind.Move;
 }
 
-/// <summary>One export, import, backup, list, restore or move, from its request to its outcome.</summary>
+/// <summary>One operation, from its request to its outcome.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.VolumeOperation")]
 internal sealed record VolumeOperation
 {
@@ -142,7 +173,7 @@ internal sealed record VolumeOperation
     [Id(15)]
     public string? Token { get; init; }
 
-    /// <summary>What the last step has reported: the time of a move's live pass, or the ID of a backup.</summary>
+    /// <summary>Format 4 has the last step's report here. Nothing reads it.</summary>
     [Id(16)]
     public string? Result { get; init; }
 
@@ -160,6 +191,38 @@ internal sealed record VolumeOperation
     /// <summary>The move was cancelled because its drain has ended.</summary>
     [Id(20)]
     public bool IsCalledOff { get; init; }
+
+    /// <summary>From this time on the copy must not start. It goes on running until the helper has locked the repository.</summary>
+    [Id(21)]
+    public DateTimeOffset? HeldAt { get; init; }
+
+    /// <summary>Since when it has waited for the moment to stop its copy.</summary>
+    [Id(22)]
+    public DateTimeOffset? GatedSince { get; init; }
+
+    /// <summary>What each helper of the last step has left for its successor.</summary>
+    [Id(23)]
+    public ImmutableArray<string?> Scratches { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The backup that it makes, reads or restores.</summary>
+    [Id(24)]
+    public BackupEntry? Backup { get; init; }
+
+    /// <summary>The snapshot of the running copy that shortens the stop.</summary>
+    [Id(25)]
+    public string? Draft { get; init; }
+
+    /// <summary>What its helper has said that it waits for.</summary>
+    [Id(26)]
+    public string? HelperWait { get; init; }
+
+    /// <summary>A further sentence for the message of its success.</summary>
+    [Id(27)]
+    public string? Remark { get; init; }
+
+    /// <summary>How long a backup has kept its copy stopped.</summary>
+    [Id(28)]
+    public TimeSpan? StoppedFor { get; init; }
 
     public VolumeStep? Step => Steps.IsEmpty ? null : Steps[0];
 }

@@ -42,6 +42,11 @@ internal sealed class MarathonException(int status, string message) : ApiExcepti
         ServiceRefusal.Stale => new(409, message) { Code = RefusalCodes.Stale },
         ServiceRefusal.Locked => new(409, message) { Code = RefusalCodes.Locked },
         ServiceRefusal.Full => new(409, message) { Code = RefusalCodes.Full },
+        ServiceRefusal.DeletesBackups =>
+            new(409, $"{message} To agree, give --delete_backups to 'mesos service run', or deleteBackups=true to the API.")
+            {
+                Code = RefusalCodes.DeletesBackups,
+            },
         ServiceRefusal.Invalid => new(409, message) { Code = RefusalCodes.Invalid },
         _ => new(409, message),
     };

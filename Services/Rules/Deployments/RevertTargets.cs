@@ -12,7 +12,7 @@ internal static class RevertTargets
         // The services that go back may need a pruned one, whatever its own policy says.
         if (action.Type == DeploymentActionType.Stop && service.Record.KeepsVolumes)
         {
-            return Edit(service.Served ?? service.Definition, service.Definition);
+            return Edit(service, service.Served ?? service.Definition, service.Definition);
         }
 
         if (!service.Definition.Update.AutoRevert || service.Served is not { } served
@@ -21,7 +21,8 @@ internal static class RevertTargets
             return null;
         }
 
-        return Edit(served, (action.Type == DeploymentActionType.Restart ? service.Find(action.From) : null) ?? service.Definition);
+        var before = action.Type == DeploymentActionType.Restart ? service.Find(action.From) : null;
+        return Edit(service, served, before ?? service.Definition);
     }
 
     /// <summary>A forced change may have replaced a configuration that never became available. Undoing it skips that one.</summary>
@@ -33,12 +34,12 @@ internal static class RevertTargets
         }
 
         var proven = service.Find(service.Record.CanaryBase) ?? (deployment.Reverts is null ? service.Served : null);
-        return Edit(action.Type == DeploymentActionType.Stop ? former : proven ?? former, former);
+        return Edit(service, action.Type == DeploymentActionType.Stop ? former : proven ?? former, former);
     }
 
-    private static ServiceEdit Edit(ServiceDefinition config, ServiceDefinition before)
+    private static ServiceEdit Edit(ServiceState service, ServiceDefinition config, ServiceDefinition before)
     {
-        var target = config.WithLiveSettingsOf(before);
+        var target = config.WithLiveSettingsOf(before).WithBackupOf(service.Definition);
         if (config.EveryAgent == before.EveryAgent) target = target with { Instances = before.Instances };
 
         return new() { Id = config.Id, Definition = target };

@@ -117,7 +117,18 @@ internal sealed class ServiceRequests(
             ?? Unlaunchable(plan) ?? RefusedByGate(plan, gateRefusals)
             ?? (plan.Reverts is null ? OverLimit(plan) ?? uses.Refusal(plan) ?? volumes.Refusal(plan) : null) ?? publishing.Refusal(plan)
             ?? plan.Edits.Select(edit => orphans.Denial(edit) ?? orphans.Conflict(edit)).FirstOrDefault(no => no is not null)
-            ?? deployments.Start(plan);
+            ?? StartUnlessBackupsGo(plan);
+    }
+
+    /// <summary>A plan is not refused. Its result has the words instead.</summary>
+    private ServiceResult StartUnlessBackupsGo(ChangePlan plan)
+    {
+        var deletions = plan.Edits.Select(edit => BackupRules.DescribeDeletions(table.Find(edit.Id), edit.After)).OfType<string>();
+        if (plan.Change.MayDeleteBackups || string.Join(' ', deletions) is not { Length: > 0 } text) return deployments.Start(plan);
+        if (plan.Change is not { DryRun: true, HeedsLocks: false }) return Refusals.Of(ServiceRefusal.DeletesBackups, text);
+
+        var result = deployments.Start(plan);
+        return result with { Message = result.Message ?? text };
     }
 
     private IEnumerable<Jobs.JobDefinition> JobsOf(RunningDeployment deployment) =>

@@ -11,6 +11,8 @@ internal sealed class GroupVolumes(ServiceTable table, string defaultUser)
 {
     public const string Suffix = ".volume";
 
+    private HashSet<string> _closedToJobs = [];
+
     public static string HolderId(string group, string volume) => ServiceIds.Resolve(volume + Suffix, group);
 
     public static IEnumerable<string> HoldersOf(Work work) => work.Task.Mounts.Select(mount => HolderId(work.Group, mount.Volume));
@@ -38,6 +40,28 @@ internal sealed class GroupVolumes(ServiceTable table, string defaultUser)
         return errors.FirstOrDefault(error => error is not null) is { } first ? Refusals.Invalid("/mounts", first) : null;
     }
 
+    /// <summary>Lets no further run start on the volumes of these holders. Returns whether any other has become open.</summary>
+    public bool CloseToJobs(IEnumerable<string> holders)
+    {
+        var former = _closedToJobs;
+        _closedToJobs = [.. holders];
+        return !former.IsSubsetOf(_closedToJobs);
+    }
+
+    /// <summary>What the service writes to besides its own persistent volumes. A shared volume with its own backups is not named.</summary>
+    public IEnumerable<string> LeftOutOfBackups(string id)
+    {
+        if (table.Find(id)?.Definition is not { } service) return [];
+
+        var task = service.Task;
+        var external = ExternalVolumeFields.In(task).Select(one => $"the external volume {one.Volume.StaticProvisioning?.VolumeId}");
+        var written = (task.Container?.Volumes ?? []).Where(volume => volume.Mode == VolumeMode.Rw).Select(volume => volume.HostPath);
+        var paths = written.Concat((task.Pod?.Volumes ?? []).Select(volume => volume.HostPath)).Where(path => path is ['/', ..]);
+        var shared = task.Mounts.Where(mount => table.Find(HolderId(Work.Of(service).Group, mount.Volume))?.Definition.Backup is null);
+        return external.Concat(paths.Select(path => $"the host path {path}"))
+            .Concat(shared.Select(mount => $"the shared volume {mount.Volume}")).Distinct();
+    }
+
     /// <summary>Null if the work may run on any agent.</summary>
     public VolumeHome? HomeOf(Work work)
     {
@@ -47,7 +71,8 @@ internal sealed class GroupVolumes(ServiceTable table, string defaultUser)
         foreach (var mount in work.Task.Mounts)
         {
             if (CopyOf(work, mount) is not { HasNeverRun: false } copy) return new(null, $"no volume '{mount.Volume}' yet");
-            if (table.IsPaused(copy)) return new(null, $"no use of volume '{mount.Volume}' while it is copied");
+            var isClosed = table.IsPaused(copy) || (work.IsJob && _closedToJobs.Contains(copy.Service.Id));
+            if (isClosed) return new(null, $"no use of volume '{mount.Volume}' while it is copied");
 
             found.Add((mount.Volume, copy));
         }

@@ -9,11 +9,13 @@ namespace MesosOrleans.Services;
 /// <param name="Principal">Who made this version.</param>
 internal sealed record Work(string Id, TaskTemplate Task, string? Principal)
 {
+    public bool IsJob { get; private init; }
+
     public string Group => ServiceIds.Parent(Id);
 
     public static Work Of(ServiceDefinition service) => new(service.Id, service.Task, service.Principal);
 
-    public static Work Of(JobDefinition job) => new(ServiceIds.Root + job.Id, job.Task, job.Principal);
+    public static Work Of(JobDefinition job) => new(ServiceIds.Root + job.Id, job.Task, job.Principal) { IsJob = true };
 
     /// <summary>Teams can share a group, so being in one does not make work trust its neighbours.</summary>
     public bool HasSameOwner(Work other, string defaultUser) =>

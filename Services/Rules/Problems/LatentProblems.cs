@@ -9,7 +9,8 @@ internal sealed class LatentProblems(ProblemFacts facts)
     {
         if (service.Definition.Instances == 0) return [];
 
-        Problem?[] found = [OfClients(service), OfUses(service), OfLaunch(service) ?? OfSecrets(service), OfBackups(service)];
+        Problem?[] found =
+            [OfClients(service), OfUses(service), OfLaunch(service) ?? OfSecrets(service), OfBackups(service) ?? OfRepository(service)];
         return found.OfType<Problem>();
     }
 
@@ -60,6 +61,22 @@ internal sealed class LatentProblems(ProblemFacts facts)
 
         var cause = $"{backup.Failure.TrimEnd('.')}. {last}";
         return new(Problem.BackupFailing, name, $"the backup of {copy} has failed", cause, $"mesos volumes backup {copy}");
+    }
+
+    private static Problem? OfRepository(ServiceStatus service)
+    {
+        if (service.Backups.FirstOrDefault(one => (one.Damage ?? one.Warning) is not null) is not { } backup) return null;
+
+        var name = NameOf(service);
+        var copy = $"{name}#{backup.Number}";
+        if (backup.Damage is not { } damage)
+        {
+            return new(
+                Problem.BackupFailing, name, $"the backups of {copy} need attention", backup.Warning!, $"mesos volumes operations {name}");
+        }
+
+        var cause = $"{damage.TrimEnd('.')}. A new backup sends what is missing. Verify the earlier ones, and forget the damaged.";
+        return new(Problem.BackupFailing, name, $"the repository of {copy} has lost data", cause, $"mesos volumes backups {copy}");
     }
 
     /// <summary>A rollback keeps the copies that have the former value, and each replacement gets the new one.</summary>

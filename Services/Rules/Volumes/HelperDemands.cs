@@ -73,7 +73,7 @@ internal sealed class HelperDemands(
         var copy = service?.HolderOf(operation.Request.Number)?.Task;
         var agent = AgentOf(operation, copy);
         var needs = NeedsOf(operation, service?.Definition, isAtHome: agent is not null && agent == copy?.AgentId);
-        var work = new Work(operation.Request.ServiceId, needs.Task, Principal: null);
+        var work = new Work(operation.Request.ServiceId, needs.Task, service?.Definition.Principal);
 
         // A low priority must not cost a service its backups.
         var priority = Math.Max(0, service?.Definition.Priority ?? 0);
@@ -85,7 +85,6 @@ internal sealed class HelperDemands(
         var queued = new QueuedWork(demand, () => WaitingWork.OfHelper(needs, agent is null ? copy?.AgentId : null))
         {
             Agents = agent is null ? null : new HashSet<string> { agent },
-            PreemptsFrom = DateTimeOffset.MaxValue,
         };
         return [queued];
     }

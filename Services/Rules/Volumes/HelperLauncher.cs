@@ -4,7 +4,8 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.Services;
 
 /// <summary>Launches the next helper of an operation, if an offer suits it.</summary>
-internal sealed class HelperLauncher(SchedulerState state, OperationTable operations, TargetVolumes targets, string defaultUser)
+internal sealed class HelperLauncher(
+    SchedulerState state, OperationTable operations, TargetVolumes targets, StopGate gate, StepOrders orders)
 {
     /// <summary>How long the offers of other agents wait for one from the copy's own.</summary>
     private static readonly TimeSpan HomeWait = TimeSpan.FromSeconds(2);
@@ -17,7 +18,7 @@ internal sealed class HelperLauncher(SchedulerState state, OperationTable operat
         if (_table.Find(operation.Request.ServiceId) is not { } service) return;
 
         var copy = service.HolderOf(operation.Request.Number);
-        if (!IsPlaceFor(side, operation, copy, pool) || WaitsForCopy(operation, copy)) return;
+        if (!IsPlaceFor(side, operation, copy, pool) || WaitsForCopy(operation, copy) || gate.WaitOf(operation) is not null) return;
 
         if (PrefersHome(operation, copy, pool) && _table.Now < operation.StepSince + HomeWait)
         {
@@ -39,29 +40,28 @@ internal sealed class HelperLauncher(SchedulerState state, OperationTable operat
         HelperSide.Source or HelperSide.Beside => pool.AgentId == (copy?.Task ?? operation.Source)?.AgentId,
         HelperSide.Anywhere => copy?.Task.State != TaskState.Running || pool.AgentId == copy.Task.AgentId,
         _ when operation.Target is { } target => pool.AgentId == target.Task.AgentId || TargetVolumes.AreIn(pool, target),
+
+        // A volume with the mark of a new one may never have been filled.
+        _ when operation.Request.FormerInstance is { } former => VolumeMarks.Has(pool, VolumeMatcher.VolumeId(former, 0))
+            && !VolumeMarks.Has(pool, VolumeMarks.IdOf(former, VolumeMarks.Filling)),
         _ when operation.Request.AgentId is { } wanted => pool.AgentId == wanted,
         _ => operation.Request.Kind != VolumeOperationKind.Move || pool.AgentId != copy?.Task.AgentId,
     };
 
     /// <summary>An import or a restore moves a copy only if it must, because its repository may be a directory of that machine.</summary>
     private static bool PrefersHome(VolumeOperation operation, CopyState? copy, OfferPool pool) =>
-        operation is { Step: VolumeStep.Import or VolumeStep.Restore, Request.AgentId: null }
+        operation is { Step: VolumeStep.Import or VolumeStep.Choose or VolumeStep.Restore, Request.AgentId: null }
         && copy is { Task.State: not TaskState.Unreachable } && copy.Task.AgentId != pool.AgentId;
 
-    private static bool HasHooks(VolumeOperation operation) =>
-        operation is { Step: VolumeStep.Save, Request.Policy: { Before: not null } or { After: not null } };
+    private static bool HasHooks(VolumeOperation operation) => operation is { Step: VolumeStep.Save, Request.Policy.HasHooks: true };
 
     /// <summary>Commands can run only in a copy that has started.</summary>
     private static bool WaitsForCopy(VolumeOperation operation, CopyState? copy) =>
         HasHooks(operation) && copy is { HasEnded: false, Task.State: not TaskState.Running };
 
-    /// <summary>A copy that has ended runs no commands, so it must stay stopped instead.</summary>
-    private static bool IsExclusive(VolumeOperation operation, CopyState copy) => operation.Step switch
-    {
-        VolumeStep.CopyFinal => true,
-        VolumeStep.Save => operation.Request.Policy!.StopsCopy || (HasHooks(operation) && copy.HasEnded) || operation.PausedAt is not null,
-        _ => operation.Request.StopsCopy,
-    };
+    /// <summary>Whether the agent starts the helper only when the copy has ended. A backup's helper first locks its repository.</summary>
+    private static bool IsExclusive(VolumeOperation operation) =>
+        operation.Step == VolumeStep.CopyFinal || operation is { Step: VolumeStep.Export, Request.StopsCopy: true };
 
     private static TaskSetup SetupOfSource(VolumeOperation operation, CopyState copy, OfferPool pool)
     {
@@ -69,8 +69,10 @@ internal sealed class HelperLauncher(SchedulerState state, OperationTable operat
         var task = copy.Task.Containers.FirstOrDefault(one => one.Role == PodRole.Main)?.TaskId ?? copy.Task.Id;
         var helper = new VolumeHelper
         {
-            IsExclusive = IsExclusive(operation, copy),
-            Hooks = HasHooks(operation) && !IsExclusive(operation, copy) ? new(task, policy!.Before, policy.After) : null,
+            IsExclusive = IsExclusive(operation),
+
+            // A copy that has ended runs no commands, so it stays stopped instead.
+            Hooks = HasHooks(operation) && !copy.HasEnded ? new(task, policy!.Before, policy.After) : null,
             TokenHash = operation.Request.TokenHash,
             Peer = operation.Helpers is [var receiver] ? new(receiver.Address, operation.Token!) : null,
         };
@@ -101,8 +103,10 @@ internal sealed class HelperLauncher(SchedulerState state, OperationTable operat
             : new() { Helper = new() };
 
         // The copy is stopped only now that its helper has room, and the helper's agent waits for the copy's end.
-        var paused = setup.Helper!.IsExclusive ? operation with { PausedAt = operation.PausedAt ?? _table.Now } : operation;
-        Launch(paused, side, pool, OfferMatcher.Pick(template, pool, room), setup);
+        if (setup.Helper!.IsExclusive) operation = operation with { PausedAt = operation.PausedAt ?? _table.Now };
+        else if (gate.IsAhead(operation)) operation = operation with { HeldAt = _table.Now };
+
+        Launch(operation, side, pool, OfferMatcher.Pick(template, pool, room), setup);
         return null;
     }
 
@@ -119,7 +123,8 @@ internal sealed class HelperLauncher(SchedulerState state, OperationTable operat
 
     private void Launch(VolumeOperation operation, HelperSide side, OfferPool pool, Placement placement, TaskSetup setup)
     {
-        var task = HelperTasks.Build(operation, _table.Services[operation.Request.ServiceId], side, placement, setup, defaultUser);
+        var order = orders.Of(operation, _table.Services[operation.Request.ServiceId]);
+        var task = HelperTasks.Build(operation, order, side, placement, setup, state.Access.DefaultUser);
         pool.Launch(task);
         pool.CountLaunchOf(RoomDemand.KeyOfOperation(operation.Id));
         var helper = new HelperTask(task.TaskId.Value, pool.AgentId, pool.Offer.Hostname) { Address = AddressOf(pool.Offer) };

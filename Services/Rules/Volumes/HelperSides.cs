@@ -23,10 +23,10 @@ internal static class HelperSides
 {
     public static HelperSide[] Of(VolumeStep? step) => step switch
     {
-        VolumeStep.Export or VolumeStep.Save => [HelperSide.Source],
-        VolumeStep.Prepare or VolumeStep.Prune => [HelperSide.Beside],
-        VolumeStep.Import or VolumeStep.Restore => [HelperSide.Target],
-        VolumeStep.List => [HelperSide.Anywhere],
+        VolumeStep.Export or VolumeStep.Prepare or VolumeStep.Save => [HelperSide.Source],
+        VolumeStep.Check or VolumeStep.Prune => [HelperSide.Beside],
+        VolumeStep.Import or VolumeStep.Choose or VolumeStep.Restore or VolumeStep.Reclaim => [HelperSide.Target],
+        VolumeStep.List or VolumeStep.Verify or VolumeStep.Password => [HelperSide.Anywhere],
         VolumeStep.CopyLive or VolumeStep.CopyFinal => [HelperSide.Target, HelperSide.Source],
         _ => [],
     };
@@ -35,7 +35,7 @@ internal static class HelperSides
     public static HelperSide? Next(VolumeOperation operation)
     {
         var sides = Of(operation.Step);
-        var isDue = operation.State == VolumeOperationState.Running && operation.Helpers.Length < sides.Length
+        var isDue = operation is { State: VolumeOperationState.Running, GatedSince: null } && operation.Helpers.Length < sides.Length
             && operation.Helpers.All(helper => helper.State == TaskState.Running);
         return isDue ? sides[operation.Helpers.Length] : null;
     }

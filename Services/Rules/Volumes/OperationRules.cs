@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using MesosOrleans.Protocol;
+using MesosOrleans.VolumeSteps;
 
 namespace MesosOrleans.Services;
 
@@ -8,31 +9,16 @@ namespace MesosOrleans.Services;
 /// The life of one volume operation. The copy keeps its old volumes until <see cref="VolumeSwitch"/> stores the new ones, so a failure at
 /// any earlier point only ends the helpers, destroys the half-filled volumes and lets the copy start again.
 /// </summary>
-internal sealed class OperationRules(SchedulerState state, OperationTable operations, VolumeSwitch switches, BackupRules backups)
+internal sealed class OperationRules(
+    SchedulerState state, OperationTable operations, VolumeSwitch switches, StopGate gate, OperationDeadlines deadlines,
+    StepOutcomes outcomes)
 {
-    /// <summary>How long a step waits for an agent to offer room.</summary>
-    public static readonly TimeSpan OfferTimeout = TimeSpan.FromMinutes(10);
-
     /// <summary>Bounds the launches that are repeated because they have not reached their agent.</summary>
     private const int MaxLaunches = 20;
 
+    private const int MaxReportLength = 300;
+
     private readonly ServiceTable _table = state.Services;
-    private DateTimeOffset _excusedAt = state.Services.Now;
-
-    public void ExcuseOutage() => _excusedAt = _table.Now;
-
-    /// <summary>When the operation fails unless it gets further.</summary>
-    public DateTimeOffset? DeadlineOf(VolumeOperation operation)
-    {
-        if (HelperSides.Next(operation) is not null)
-        {
-            return new[] { operation.StepSince, _excusedAt }.Max() + OfferTimeout;
-        }
-
-        var isLimited = operation is { State: VolumeOperationState.Running, Steps: [_, ..] }
-            && operation.Request.Kind is VolumeOperationKind.Backup or VolumeOperationKind.List;
-        return isLimited ? operation.StepSince + Seconds.Of(operation.Request.Policy!.TimeLimitSeconds) : null;
-    }
 
     /// <summary>An older operation on the same copy, or a backup into the same repository, which restic would find locked.</summary>
     public VolumeOperation? BlockerOf(VolumeOperation operation) =>
@@ -40,15 +26,23 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
 
     public void Advance(VolumeOperation operation)
     {
-        if (operation.State != VolumeOperationState.Running) return;
+        if (operation.State != VolumeOperationState.Running)
+        {
+            if (deadlines.Of(operation) <= _table.Now) operations.Put(operation with { PausedAt = null, HeldAt = null });
+            return;
+        }
 
+        if (operation.Steps.IsEmpty && FindFailure(operation) is null)
+        {
+            if (BlockerOf(operation) is not null) return;
+
+            operation = Begin(operation);
+        }
+
+        operation = PassGate(operation);
         if (FindFailure(operation) is { } failure)
         {
             Abort(operation, VolumeOperationState.Failed, failure);
-        }
-        else if (operation.Steps.IsEmpty)
-        {
-            if (BlockerOf(operation) is null) Begin(operation);
         }
         else if (operation.PausedAt is not null)
         {
@@ -68,7 +62,7 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
         else if (status.State == TaskState.Finished)
         {
             // Only the update itself has the result. It comes until it is acknowledged.
-            if (!status.IsReconciliation) Finish(operation, helper, Encoding.UTF8.GetString(status.Data.AsSpan()).Trim());
+            if (!status.IsReconciliation) Finish(operation, helper, Encoding.UTF8.GetString(status.Data.AsSpan()));
         }
         else if (hasEnded)
         {
@@ -90,7 +84,13 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
             _table.Turn.KillReasons[task] = $"by the scheduler: {message}";
         }
 
-        EndIfQuiet(operation with { State = state, Message = message, Helpers = helpers });
+        if (operation.Step == VolumeStep.Prune && state == VolumeOperationState.Failed)
+        {
+            state = VolumeOperationState.Succeeded;
+            message = DescribeSuccess(operation with { Remark = outcomes.PruneFailed(operation, message) });
+        }
+
+        EndIfQuiet(operation with { State = state, Message = message, Helpers = helpers, StepSince = _table.Now });
     }
 
     /// <summary>Ends an operation that a restored backup shows as under way. It may have switched since, so nothing is destroyed.</summary>
@@ -116,7 +116,7 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
     {
         var one = older.Request;
         var other = newer.Request;
-        if (one.Kind == VolumeOperationKind.List || other.Kind == VolumeOperationKind.List) return false;
+        if (one.NeedsOnlyRepository || other.NeedsOnlyRepository) return false;
         if (one.CopyName == other.CopyName) return true;
 
         // Another team could name the same repository only to hold this one's backups up.
@@ -124,12 +124,16 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
             && one.Policy!.RepositoryKey == other.Policy!.RepositoryKey && older.Owner.Role == newer.Owner.Role;
     }
 
-    private static ImmutableArray<VolumeStep> StepsOf(VolumeOperationKind kind, CopyState? copy) => kind switch
+    private static ImmutableArray<VolumeStep> StepsOf(VolumeRequest request, CopyState? copy) => request.Kind switch
     {
         VolumeOperationKind.Export => [VolumeStep.Export],
         VolumeOperationKind.Import => [VolumeStep.Import, VolumeStep.Switch],
-        VolumeOperationKind.Backup => [VolumeStep.Prepare, VolumeStep.Save, VolumeStep.Prune],
+        VolumeOperationKind.Backup => [VolumeStep.Prepare, VolumeStep.Save, VolumeStep.Check, VolumeStep.Prune],
         VolumeOperationKind.List => [VolumeStep.List],
+        VolumeOperationKind.Verify => [VolumeStep.Verify],
+        VolumeOperationKind.Password => [VolumeStep.Password],
+        VolumeOperationKind.Revert => [VolumeStep.Reclaim, VolumeStep.Switch],
+        VolumeOperationKind.Restore when request.Backup is null => [VolumeStep.Choose, VolumeStep.Restore, VolumeStep.Switch],
         VolumeOperationKind.Restore => [VolumeStep.Restore, VolumeStep.Switch],
         _ when copy!.HasEnded => [VolumeStep.CopyFinal, VolumeStep.Switch],
         _ => [VolumeStep.CopyLive, VolumeStep.CopyFinal, VolumeStep.Switch],
@@ -148,8 +152,10 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
     {
         var request = operation.Request;
         if (_table.Find(request.ServiceId) is not { } service) return $"{request.ServiceId} was removed.";
-        if (DeadlineOf(operation) <= _table.Now) return DescribeTimeout(operation);
-        if (!request.ReadsVolumes || operation.Step == VolumeStep.Prune) return null;
+        if (deadlines.Of(operation) <= _table.Now) return deadlines.Describe(operation);
+        if (request.FormerInstance is { } former && switches.FindFormer(former) is null) return "The former volume is gone.";
+        if (operation is { Step: VolumeStep.Verify, Backup: null }) return $"No backup of {request.CopyName} is known.";
+        if (!request.ReadsVolumes || operation.Step is VolumeStep.Check or VolumeStep.Prune) return null;
 
         var copy = service.HolderOf(request.Number);
         if (copy is null || (operation.Source is { } source && source.InstanceId != copy.Task.InstanceId))
@@ -161,28 +167,43 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
         return copy.Task.State == TaskState.Unreachable ? $"The agent on {copy.Task.Host} is unreachable." : null;
     }
 
-    private string DescribeTimeout(VolumeOperation operation)
+    private VolumeOperation Begin(VolumeOperation operation)
     {
-        var step = OperationText.Of(operation.Step);
-        if (HelperSides.Next(operation) is null) return $"It has passed its time limit while {step}. Raise backup.timeLimitSeconds.";
-
-        return $"It has waited {OfferTimeout.TotalMinutes} minutes before {step}: {operations.DescribeWait(operation)}.";
+        var request = operation.Request;
+        var copy = _table.Services[request.ServiceId].HolderOf(request.Number);
+        var backup = request.Kind == VolumeOperationKind.Verify ? outcomes.ToVerify(request) : null;
+        var steps = StepsOf(request, copy);
+        return operations.Put(operation with { Steps = steps, StepSince = _table.Now, Source = copy?.Task, Backup = backup });
     }
 
-    private void Begin(VolumeOperation operation)
+    /// <summary>No helper starts while the gate is shut. A switch needs none, so it stops the copy as soon as it may.</summary>
+    private VolumeOperation PassGate(VolumeOperation operation)
     {
-        var copy = _table.Services[operation.Request.ServiceId].HolderOf(operation.Request.Number);
-        operations.Put(operation with { Steps = StepsOf(operation.Request.Kind, copy), StepSince = _table.Now, Source = copy?.Task });
+        if (gate.WaitOf(operation) is not null)
+        {
+            return operation.GatedSince is null ? operations.Put(operation with { GatedSince = _table.Now }) : operation;
+        }
+
+        if (operation.GatedSince is not null) operation = operations.Put(operation with { GatedSince = null, StepSince = _table.Now });
+
+        var beginsPause = operation is { Step: VolumeStep.Switch, PausedAt: null };
+        return beginsPause ? operations.Put(operation with { PausedAt = _table.Now }) : operation;
     }
 
-    /// <summary>A sender's check exits with the percentage that it has sent.</summary>
     private void Progress(VolumeOperation operation, HelperTask helper, TaskStatus status)
     {
-        var percent = status.CheckStatus?.Command?.ExitCode is >= 0 and <= 100 and var code ? code : operation.Percent;
-        if (helper.State == TaskState.Running && percent == operation.Percent) return;
+        var report = status.Data.IsDefaultOrEmpty ? null : StepJson.Read<StepProgress>(Encoding.UTF8.GetString(status.Data.AsSpan()));
+        if (helper.State == TaskState.Running && report is null) return;
 
-        var helpers = operation.Helpers.Replace(helper, helper with { State = TaskState.Running });
-        operations.Put(operation with { Helpers = helpers, Percent = percent });
+        operation = operation with { Helpers = operation.Helpers.Replace(helper, helper with { State = TaskState.Running }) };
+        if (report is not null)
+        {
+            var waiting = report.Waiting?[..Math.Min(report.Waiting.Length, MaxReportLength)];
+            operation = operation with { Percent = report.Percent is >= 0 and <= 100 ? report.Percent : null, HelperWait = waiting };
+        }
+
+        var stops = report is { WantsStop: true } && operation is { HeldAt: not null, PausedAt: null };
+        operations.Put(stops ? operation with { PausedAt = _table.Now } : operation);
     }
 
     private void Lose(VolumeOperation operation, HelperTask helper, TaskStatus status)
@@ -190,7 +211,7 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
         var rest = operation with { Helpers = operation.Helpers.Remove(helper) };
         if ((NeverArrived(helper, status) || CanGoElsewhere(rest, helper, status)) && operation.Launches < MaxLaunches)
         {
-            operations.Put(HelperSides.Next(rest) == HelperSide.Target ? DropTargetIfEmpty(rest) : rest);
+            operations.Put(HelperSides.Next(rest) == HelperSide.Target ? DropTargetIfEmpty(rest) : rest with { HeldAt = null });
             return;
         }
 
@@ -198,12 +219,12 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
         Abort(rest, VolumeOperationState.Failed, $"It has failed on {helper.Host} while {OperationText.Of(operation.Step)}: {cause}");
     }
 
-    /// <summary>The launch that was lost may have been the one that creates the volumes.</summary>
+    /// <summary>The launch that was lost may have been the one that creates the volumes, or their mark.</summary>
     private VolumeOperation DropTargetIfEmpty(VolumeOperation operation)
     {
-        if (operation.Target is not { HasReachedAgent: false } target) return operation;
+        if (operation.Target is not { HasReachedAgent: false }) return operation;
 
-        state.Releases.Add(target.Task);
+        switches.GiveUpTarget(operation);
         return operation with { Target = null };
     }
 
@@ -219,36 +240,50 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
         {
             operations.Put(operation);
         }
-        else if (operation.Step == VolumeStep.CopyFinal && (result == "" || helpers[0].Result != helpers[1].Result))
-        {
-            Abort(operation, VolumeOperationState.Failed, "The new volume differs from the old one: compare 'manifest' in both sandboxes.");
-        }
         else
         {
-            NextStep(operation, helpers[^1].Result!);
+            EndStep(operation);
         }
     }
 
-    private void NextStep(VolumeOperation operation, string result)
+    private void EndStep(VolumeOperation operation)
     {
-        var lists = operation.Step is VolumeStep.Prune or VolumeStep.List;
-        var next = operation with
+        StepResult[] results = [.. operation.Helpers.Select(helper => StepJson.Read<StepResult>(helper.Result!)).OfType<StepResult>()];
+        if (results.Length < operation.Helpers.Length || !results.All(BackupCatalog.IsWellFormed))
         {
-            Steps = operation.Steps[1..],
+            Abort(operation, VolumeOperationState.Failed, $"Its task has ended without a result while {OperationText.Of(operation.Step)}.");
+            return;
+        }
+
+        var (judged, failure) = outcomes.Take(operation, results);
+        if (failure is not null)
+        {
+            Abort(judged, VolumeOperationState.Failed, failure);
+            return;
+        }
+
+        var next = judged with
+        {
+            Steps = judged.Steps[1..],
             StepSince = _table.Now,
             Helpers = [],
             Percent = null,
-            Target = operation.Target is { } target ? target with { HasReachedAgent = true } : null,
-            Result = lists ? operation.Result : result[..Math.Min(result.Length, 64)],
-            Entries = lists ? BackupRules.ReadEntries(result) : [],
-            PausedAt = operation.Steps is [_, VolumeStep.Switch] ? operation.PausedAt ?? _table.Now : null,
+            HelperWait = null,
+            Target = judged.Target is { } target ? target with { HasReachedAgent = true } : null,
+            Scratches = [.. results.Select(result => result.Scratch)],
+            HeldAt = null,
+            PausedAt = judged.Steps is [_, VolumeStep.Switch] ? judged.PausedAt : null,
+            StoppedFor = judged is { Step: VolumeStep.Save, PausedAt: { } since } ? _table.Now - since : judged.StoppedFor,
         };
         if (next.Steps.IsEmpty) Succeed(next);
         else operations.Put(next);
     }
 
+    private string DescribeSuccess(VolumeOperation operation) =>
+        OperationText.Success(operation, state.Setups.Volumes.LeftOutOfBackups(operation.Request.ServiceId));
+
     private void Succeed(VolumeOperation operation) =>
-        End(operation with { State = VolumeOperationState.Succeeded, Steps = [], Message = OperationText.Success(operation) });
+        End(operation with { State = VolumeOperationState.Succeeded, Steps = [], Message = DescribeSuccess(operation) });
 
     private void EndIfQuiet(VolumeOperation operation)
     {
@@ -258,15 +293,14 @@ internal sealed class OperationRules(SchedulerState state, OperationTable operat
             return;
         }
 
-        if (operation.Target is { } target) state.Releases.Add(target.Task);
+        switches.GiveUpTarget(operation);
         End(operation);
     }
 
     private void End(VolumeOperation operation)
     {
-        backups.Record(operation);
-        var entries = operation.Request.Kind == VolumeOperationKind.List ? operation.Entries : [];
-        operations.Put(operation with { EndedAt = _table.Now, Token = null, Entries = entries });
+        outcomes.End(operation);
+        operations.Put(operation with { EndedAt = _table.Now, Token = null, Scratches = [] });
         if (!_table.Services.ContainsKey(operation.Request.ServiceId)) operations.Trim(operation.Request.ServiceId, kept: 1);
     }
 }

@@ -89,7 +89,8 @@ internal sealed class OperationTable
         }
     }
 
-    private static bool Pauses(VolumeOperation? operation) => operation is { PausedAt: not null, EndedAt: null };
+    private static bool Pauses(VolumeOperation? operation) =>
+        operation is { EndedAt: null } && (operation.PausedAt ?? operation.HeldAt) is not null;
 
     /// <summary>
     /// A volume's files follow a new default user only when its copy starts again, so until then only the former one can read them. A

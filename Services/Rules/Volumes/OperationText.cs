@@ -11,8 +11,12 @@ internal static class OperationText
         VolumeStep.Import => "unpacking the archive",
         VolumeStep.Prepare => "opening the repository",
         VolumeStep.Save => "saving the files",
+        VolumeStep.Check => "checking the backup",
+        VolumeStep.Verify => "reading the backup",
+        VolumeStep.Password => "changing the password",
+        VolumeStep.Reclaim => "reserving room beside the former volume",
         VolumeStep.Prune => "removing old backups",
-        VolumeStep.List => "reading the repository",
+        VolumeStep.List or VolumeStep.Choose => "reading the repository",
         VolumeStep.Restore => "restoring the files",
         VolumeStep.CopyLive => "copying the volume in use",
         VolumeStep.CopyFinal => "copying the rest and verifying",
@@ -20,19 +24,29 @@ internal static class OperationText
         _ => "queued",
     };
 
-    public static string Success(VolumeOperation operation)
+    /// <param name="operation">It has succeeded.</param>
+    /// <param name="leftOut">What the service mounts besides the volumes of its backups and exports.</param>
+    public static string Success(VolumeOperation operation, IEnumerable<string> leftOut)
     {
         var request = operation.Request;
+        var lacks = string.Join(", ", leftOut) is { Length: > 0 } names ? $"It leaves out {names}." : null;
         var old = operation.Source is { } source
-            ? $" The old volume {source.VolumeIds[0]} stays on {source.Host} until somebody destroys it."
-            : "";
-        return request.Kind switch
+            ? $"The old volume {source.VolumeIds[0]} stays on {source.Host}, and 'mesos volumes revert {request.CopyName}' returns to it."
+            : null;
+        var backup = operation.Backup is { } entry ? $"backup {entry.Id} of {entry.Time.UtcDateTime:u}" : "its backup";
+        var host = operation.Target?.Task.Host;
+        string?[] sentences = request.Kind switch
         {
-            VolumeOperationKind.Export => "The archive is complete.",
-            VolumeOperationKind.Backup => $"Saved {request.CopyName} as backup {operation.Result}.",
-            VolumeOperationKind.List => $"Found {operation.Entries.Length} backups.",
-            VolumeOperationKind.Restore => $"{request.CopyName} now uses backup {operation.Result} on {operation.Target!.Task.Host}.{old}",
-            _ => $"{request.CopyName} now uses a new volume on {operation.Target!.Task.Host}.{old}",
+            VolumeOperationKind.Export => ["The archive is complete.", lacks],
+            VolumeOperationKind.Backup => [$"Saved {request.CopyName} as backup {operation.Backup?.Id}.", lacks, operation.Remark],
+            VolumeOperationKind.List => [$"Found {operation.Entries.Count(one => one.State != BackupState.Expired)} backups."],
+            VolumeOperationKind.Verify => [$"All data of {backup} was read, so it can be restored."],
+            VolumeOperationKind.Password when request.RemovesFormerKey => ["Only the new password opens the repository."],
+            VolumeOperationKind.Password => ["The new password opens the repository."],
+            VolumeOperationKind.Restore => [$"{request.CopyName} now uses {backup} on {host}.", old],
+            VolumeOperationKind.Revert => [$"{request.CopyName} uses its former volume on {host} again.", old],
+            _ => [$"{request.CopyName} now uses a new volume on {host}.", old],
         };
+        return string.Join(' ', sentences.OfType<string>());
     }
 }

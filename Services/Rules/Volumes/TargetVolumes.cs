@@ -8,8 +8,10 @@ namespace MesosOrleans.Services;
 /// after the switch, and the helper runs in that room.
 /// </summary>
 internal sealed class TargetVolumes(
-    SchedulerState state, OperationTable operations, VolumeMarks marks, GroupVolumes groups, string principal)
+    SchedulerState state, OperationTable operations, VolumeMarks marks, VolumeSwitch switches, string principal)
 {
+    private readonly GroupVolumes _groups = state.Setups.Volumes;
+
     public static bool AreIn(OfferPool pool, CopyRecord target) =>
         pool.Left.Volumes.List.Any(volume => VolumeMatcher.OwnerOf(volume) == target.Task.InstanceId);
 
@@ -19,20 +21,24 @@ internal sealed class TargetVolumes(
     {
         var old = service.HolderOf(operation.Request.Number);
         var sized = SizeOf(operation, service.Definition, isBesideOld: old?.Task.AgentId == pool.AgentId);
-        var needs = NeedsOf(operation, service, sized, old);
+        var former = operation.Request.FormerInstance is { } instance ? FormerCopy(instance, service) : null;
+        var existing = operation.Target?.Task ?? former;
+        var needs = NeedsOf(existing, service, sized, old);
         var markDisk = operation.Target is null ? VolumeMarks.FindDisk(pool, sized.Task.Role) : null;
         var room = Room.In(markDisk is null ? pool.Left : pool.Left - Resources.Of(markDisk), needs);
         var misfit = FindObjection(operation, sized, needs, pool) ?? FitRule.CheckRoom(sized.Task, room).FirstOrDefault();
         if (operation.Target is null && markDisk is null) misfit ??= new Misfit.TooLittle("disk", Wanted: 1000, Held: 0);
         if (misfit is not null) return (misfit, null, null);
 
-        var task = operation.Target?.Task ?? NewCopy(service.Definition, operation.Request.Number);
+        var task = existing ?? NewCopy(service.Definition, operation.Request.Number);
         var firstOperation = pool.Operations.Count;
         if (markDisk is not null) marks.Create(pool, markDisk, task, VolumeMarks.Filling);
 
         var isTaken = state.Services.PortsTakenOn(pool.Offer.Hostname);
         var placement = VolumeMatcher.Reserve(sized, task.InstanceId, pool, room, principal, isTaken);
         JoinCreations(pool.Operations, firstOperation);
+        if (former is not null) VolumeMarks.Unmark(pool, former.InstanceId);
+
         var target = new CopyRecord
         {
             Task = task with { AgentId = pool.AgentId, Host = pool.Offer.Hostname, Attributes = pool.Place.Attributes },
@@ -64,9 +70,9 @@ internal sealed class TargetVolumes(
         return service with { Task = task with { Cpus = Math.Max(task.Cpus, helper.Cpus), Mem = Math.Max(task.Mem, helper.Mem) } };
     }
 
-    private static WorkNeeds NeedsOf(VolumeOperation operation, ServiceState service, ServiceDefinition sized, CopyState? old)
+    private static WorkNeeds NeedsOf(ServiceTask? existing, ServiceState service, ServiceDefinition sized, CopyState? old)
     {
-        if (operation.Target is { } target) return WorkNeeds.OfReturningCopy(sized, target.Task.InstanceId, mayCreateVolumes: false);
+        if (existing is not null) return WorkNeeds.OfReturningCopy(sized, existing.InstanceId, mayCreateVolumes: false);
 
         var others = service.Copies.Where(copy => copy != old && !copy.Record.IsWiped).Select(copy => copy.Place);
         return WorkNeeds.OfNewCopy(sized, new Peers(others)) with { IsAgentChosen = sized.EveryAgent };
@@ -92,9 +98,9 @@ internal sealed class TargetVolumes(
     /// <summary>A shared volume follows one that it is mounted with, if that has left their old agent or is leaving it.</summary>
     private VolumeHome? HomeOf(VolumeOperation operation, ServiceDefinition service)
     {
-        if (!GroupVolumes.IsHolder(service)) return groups.HomeOf(service);
+        if (!GroupVolumes.IsHolder(service)) return _groups.HomeOf(service);
 
-        foreach (var id in groups.Companions(service))
+        foreach (var id in _groups.Companions(service))
         {
             var next = operations.ActiveOn(id, 0).Select(one => one.Target?.Task).FirstOrDefault(task => task is not null);
             var place = next ?? state.Services.Find(id)?.HolderOf(0)?.Task;
@@ -106,6 +112,9 @@ internal sealed class TargetVolumes(
 
         return null;
     }
+
+    private ServiceTask FormerCopy(string instance, ServiceState service) =>
+        switches.FindFormer(instance)!.Task with { ServiceId = service.Id };
 
     private ServiceTask NewCopy(ServiceDefinition service, int number)
     {

@@ -3,7 +3,7 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.Services;
 
-/// <summary>Exports, imports, backups, restores and moves, as a workload of the scheduler.</summary>
+/// <summary>The operations on volumes, as a workload of the scheduler.</summary>
 internal sealed class VolumeBook : IWorkload
 {
     /// <summary>Keeps the list of all services' operations within one message.</summary>
@@ -13,6 +13,9 @@ internal sealed class VolumeBook : IWorkload
     private readonly ServiceTable _table;
     private readonly OperationTable _operations;
     private readonly OperationRules _rules;
+    private readonly StopGate _gate;
+    private readonly VolumeSwitch _switches;
+    private readonly OperationDeadlines _deadlines;
     private readonly BackupRules _backups;
     private readonly DrainMoves _drains;
 
@@ -25,11 +28,15 @@ internal sealed class VolumeBook : IWorkload
         _operations = new(_table, stored, access);
         Marks = new(state, principal);
         _backups = new(_table, _operations, stored);
-        _rules = new(state, _operations, new VolumeSwitch(state, Marks), _backups);
+        _gate = new(state, _operations);
+        _deadlines = new(_table, _operations, _gate);
+        _switches = new(state, Marks, _gate);
+        var outcomes = new StepOutcomes(_table, _operations, _backups);
+        _rules = new(state, _operations, _switches, _gate, _deadlines, outcomes);
         _drains = new(state, _operations, _rules);
-        var targets = new TargetVolumes(state, _operations, Marks, state.Setups.Volumes, principal);
-        Demands = new HelperDemands(state, _operations, new(state, _operations, targets, access.DefaultUser), Guard);
-        Requests = new(state, _operations, _rules, access);
+        var targets = new TargetVolumes(state, _operations, Marks, _switches, principal);
+        Demands = new HelperDemands(state, _operations, new(state, _operations, targets, _gate, new(_backups, outcomes)), Guard);
+        Requests = new(state, _operations, _rules, _switches, access);
     }
 
     public VolumeRequests Requests { get; }
@@ -48,7 +55,7 @@ internal sealed class VolumeBook : IWorkload
     /// <summary>A known operation, with the reason of its wait.</summary>
     public VolumeOperation Show(string id) => Shown(_operations.Find(id)!);
 
-    public DateTimeOffset? NextWake => IsPaused ? null : _operations.Active.Select(_rules.DeadlineOf).Append(_backups.NextWake).Min();
+    public DateTimeOffset? NextWake => IsPaused ? null : _operations.Active.Select(_deadlines.Of).Append(_backups.NextWake).Min();
 
     private bool IsPaused => _state.Recovery.ExclusivePause is not null;
 
@@ -76,7 +83,7 @@ internal sealed class VolumeBook : IWorkload
 
     public void Restored() => _operations.Active.ToList().ForEach(_rules.Forget);
 
-    public void ExcuseOutage() => _rules.ExcuseOutage();
+    public void ExcuseOutage() => _deadlines.ExcuseOutage();
 
     public bool Update(TaskStatus status, Turn turn)
     {
@@ -110,6 +117,7 @@ internal sealed class VolumeBook : IWorkload
 
         _drains.CancelNeedless();
         _operations.Active.ToList().ForEach(operation => Guard(operation, () => _rules.Advance(operation)));
+        _gate.CloseToJobs();
     }
 
     private void Forget(string service)
@@ -126,10 +134,11 @@ internal sealed class VolumeBook : IWorkload
         if (operation.State != VolumeOperationState.Running) return "its tasks have not ended yet";
         if (_state.Recovery.ExclusivePause is { } pause) return pause;
         if (operation.Steps.IsEmpty) return _rules.BlockerOf(operation) is { } other ? $"operation {other.Id} comes first" : null;
+        if (operation.GatedSince is not null) return _gate.WaitOf(operation);
         if (HelperSides.Next(operation) is not null) return _operations.DescribeWait(operation);
 
-        var isWaiting = operation.PausedAt is not null && operation.Helpers.LastOrDefault()?.State is null or TaskState.Staging;
-        return isWaiting ? "the tasks that use the volume have not ended yet" : null;
+        var isStopping = operation.PausedAt is not null && _switches.UsersOf(operation).Any(copy => !copy.HasEnded);
+        return isStopping ? "the tasks that use the volume have not ended yet" : operation.HelperWait;
     }
 
     /// <summary>One bad operation stops only itself (invariant 12).</summary>

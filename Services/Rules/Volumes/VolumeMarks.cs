@@ -51,6 +51,13 @@ internal sealed class VolumeMarks(SchedulerState state, string principal)
         pool.Apply(OfferOperation.Create(volume), Resources.Of(reserved), Resources.Of(volume));
     }
 
+    /// <summary>The marks of former volumes that a copy is about to return to become those of new ones.</summary>
+    public static void Unmark(OfferPool pool, string instance) =>
+        VolumeReleases.GiveUp(pool.Left.Volumes.Where(volume => volume.Disk!.Persistence!.Id == IdOf(instance, Replaced)), instance, pool);
+
+    public static bool Has(OfferPool pool, string volumeId) =>
+        pool.Left.Volumes.List.Any(volume => volume.Disk!.Persistence!.Id == volumeId);
+
     public void Watch(CopyState switched) => _switched.Add(switched.Task.InstanceId);
 
     /// <summary>Only the agent's whole view shows that a mark is gone. The order to destroy it can be lost, or fail.</summary>
@@ -81,9 +88,6 @@ internal sealed class VolumeMarks(SchedulerState state, string principal)
 
     private static bool IsOpenTo(Resource entry, string role) => entry.Role == Resource.AnyRole || entry.Role == role;
 
-    private static bool Has(OfferPool pool, string volumeId) =>
-        pool.Left.Volumes.List.Any(volume => volume.Disk!.Persistence!.Id == volumeId);
-
     private bool IsOfCopy(Resource volume) =>
         volume.Disk!.Persistence!.Principal == principal && state.Services.Copies.ContainsKey(VolumeMatcher.OwnerOf(volume)!);
 
@@ -93,7 +97,8 @@ internal sealed class VolumeMarks(SchedulerState state, string principal)
         return [.. _switched.Select(instance => state.Services.Copies[instance])];
     }
 
-    private IEnumerable<CopyRecord> OldOnes() => state.Orphans.All.Where(orphan => orphan.HasOldMarks);
+    private IEnumerable<CopyRecord> OldOnes() =>
+        state.Orphans.All.Where(orphan => orphan.HasOldMarks && !state.Services.Filling.Contains(orphan.Task.InstanceId));
 
     /// <summary>Frees the room of replaced volumes, which the new ones may need if they are on the same agent, and marks them.</summary>
     private void Retire(CopyRecord orphan, OfferPool pool)

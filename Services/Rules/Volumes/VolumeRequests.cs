@@ -1,7 +1,8 @@
 namespace MesosOrleans.Services;
 
 /// <summary>Checks users' requests for volume operations. Whoever may change a service may read and replace its data.</summary>
-internal sealed class VolumeRequests(SchedulerState state, OperationTable operations, OperationRules rules, IServiceAccess access)
+internal sealed class VolumeRequests(
+    SchedulerState state, OperationTable operations, OperationRules rules, VolumeSwitch switches, IServiceAccess access)
 {
     /// <summary>Keeps one user's lists and exports from filling the registry.</summary>
     private const int MaxActivePerService = 100;
@@ -17,6 +18,13 @@ internal sealed class VolumeRequests(SchedulerState state, OperationTable operat
         if (Denial(request.Principal, service, copy) is { } denial) return VolumeResult.Refused(ServiceRefusal.Forbidden, denial);
         if (Validate(request, service, copy) is { } error) return VolumeResult.Refused(ServiceRefusal.Invalid, error);
         if (FindObstacle(request) is { } obstacle) return VolumeResult.Refused(ServiceRefusal.Locked, obstacle);
+        if (request.Kind == VolumeOperationKind.Revert) return Revert(request, service);
+        if (request.RemovesFormerKey && SharesRepository(service))
+        {
+            return VolumeResult.Refused(ServiceRefusal.Locked,
+                "Another service uses this repository with another secret, which may have the "
+                + "same password. Remove the former key with 'restic key remove' once that service has its own");
+        }
 
         if (request.FillsVolumes && !request.ReadsVolumes) CancelBackups(request);
         var agent = service.Definition.EveryAgent && request.FillsVolumes ? copy!.Task.AgentId : request.AgentId;
@@ -77,6 +85,35 @@ internal sealed class VolumeRequests(SchedulerState state, OperationTable operat
         return request.AgentId == copy.Task.AgentId ? $"{request.CopyName} is on {copy.Task.Host} already" : null;
     }
 
+    private VolumeResult Revert(VolumeRequest request, ServiceState service)
+    {
+        // The volume of an earlier service with this name may be another team's.
+        var former = switches.FindFormer(service, request.Number);
+        var owner = former?.OwnDefinition!.Task;
+        if (former is null || former.Task.Role != service.Definition.Task.Role
+            || access.RefusalForStored(request.Principal, owner!, hasVolumes: true) is not null)
+        {
+            return VolumeResult.Refused(ServiceRefusal.Invalid, $"{request.CopyName} has no former volume: 'mesos volumes' lists them");
+        }
+
+        var paths = former.OwnDefinition!.Volumes.Select(volume => volume.ContainerPath);
+        if (!paths.SequenceEqual(service.Definition.Volumes.Select(volume => volume.ContainerPath)))
+        {
+            return VolumeResult.Refused(ServiceRefusal.Invalid, $"The former volumes of {request.CopyName} are {string.Join(", ", paths)}");
+        }
+
+        CancelBackups(request);
+        return new(operations.Add(request with { FormerInstance = former.Task.InstanceId, AgentId = former.Task.AgentId }, service));
+    }
+
+    private bool SharesRepository(ServiceState service)
+    {
+        var own = service.Definition;
+        var others = state.Services.Services.Values.Select(one => one.Definition);
+        return own.Backup?.Repository is { } repository && others.Any(other => other.Backup?.Repository == repository
+            && (other.Task.Role, other.Backup.PasswordSecret) != (own.Task.Role, own.Backup.PasswordSecret));
+    }
+
     /// <summary>The data belongs to the version that has written it, which may have another user than the newest.</summary>
     private string? Denial(string? principal, ServiceState service, CopyState? copy)
     {
@@ -95,15 +132,14 @@ internal sealed class VolumeRequests(SchedulerState state, OperationTable operat
         }
 
         var others = operations.ActiveOn(request.ServiceId, request.Number).Where(one => one.State == VolumeOperationState.Running);
-        if (others.FirstOrDefault(other => Conflicts(other.Request.Kind, request.Kind)) is not { } busy) return null;
+        if (others.FirstOrDefault(other => Conflicts(other.Request, request)) is not { } busy) return null;
 
         var kind = OperationText.NameOf(busy.Request.Kind);
         return $"The {kind} {busy.Id} of {request.CopyName} is under way: wait for it, or run 'mesos volumes cancel {busy.Id}'";
 
         // Anything else queues behind a backup, which a schedule may have started just now.
-        static bool Conflicts(VolumeOperationKind active, VolumeOperationKind wanted) =>
-            active != VolumeOperationKind.List && wanted != VolumeOperationKind.List
-            && (active != VolumeOperationKind.Backup || wanted == VolumeOperationKind.Backup);
+        static bool Conflicts(VolumeRequest active, VolumeRequest wanted) => !active.NeedsOnlyRepository && !wanted.NeedsOnlyRepository
+            && (active.Kind != VolumeOperationKind.Backup || wanted.Kind == VolumeOperationKind.Backup);
     }
 
     /// <summary>A backup may be waiting for the very machine whose loss is the reason for the restore.</summary>

@@ -3,27 +3,62 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.Services;
 
 /// <summary>Stops what uses a copy's volumes, and gives the copy new ones in a single write.</summary>
-internal sealed class VolumeSwitch(SchedulerState state, VolumeMarks marks)
+internal sealed class VolumeSwitch(SchedulerState state, VolumeMarks marks, StopGate gate)
 {
     private readonly ServiceTable _table = state.Services;
 
-    /// <summary>A job that mounts the volume is not stopped. The helper's agent waits for its end.</summary>
+    /// <summary>The copy, and the copies of the services that mount its volume.</summary>
+    public IEnumerable<CopyState> UsersOf(VolumeOperation operation)
+    {
+        if (_table.Find(operation.Request.ServiceId) is not { } service) return [];
+
+        var mounting = gate.MountersOf(service).SelectMany(one => one.Copies);
+        return CopiesOf(operation).Concat(mounting.Where(copy => GroupVolumes.HoldersOf(Work.Of(copy.Definition)).Contains(service.Id)));
+    }
+
+    /// <summary>The volumes that a copy had last before its present ones, or null.</summary>
+    public CopyRecord? FindFormer(ServiceState service, int number) => state.Orphans.All
+        .Where(orphan => orphan.IsSuperseded && orphan.Task.Index == number)
+        .Where(orphan => Tasks.TaskIds.IsInstanceOf(orphan.Task.InstanceId, service.Id))
+        .Where(orphan => !state.Releases.Destroys(orphan.Task.InstanceId)).MaxBy(orphan => (orphan.EndedAt, orphan.Task.StagedAt));
+
+    /// <summary>Returns null if they were destroyed, or are about to be.</summary>
+    public CopyRecord? FindFormer(string instance) =>
+        state.Releases.Destroys(instance) ? null : state.Orphans.All.FirstOrDefault(orphan => orphan.Task.InstanceId == instance);
+
+    /// <summary>The operation does not switch. New volumes are destroyed, and former ones only get their mark back.</summary>
+    public void GiveUpTarget(VolumeOperation operation)
+    {
+        if (operation.Target is not { } target) return;
+
+        if (operation.Request.FormerInstance is not { } instance)
+        {
+            state.Releases.Add(target.Task);
+        }
+        else if (FindFormer(instance) is { } former)
+        {
+            state.Orphans.Put(former with { HasOldMarks = true });
+            _table.Turn.Revive = true;
+        }
+    }
+
     public void StopUsers(VolumeOperation operation)
     {
-        var service = _table.Services[operation.Request.ServiceId];
-        foreach (var copy in CopiesOf(operation).Concat(MountersOf(service)).Where(copy => copy.IsLive).ToList())
+        foreach (var copy in UsersOf(operation).Where(copy => copy.IsLive).ToList())
         {
             copy.StopReason = $"by the scheduler, for the {OperationText.NameOf(operation.Request.Kind)} {operation.Id}";
             state.Copies.Stop(copy);
         }
     }
 
-    /// <summary>Returns false while the copy runs. An unreachable one is killed as an unknown task if it returns.</summary>
+    /// <summary>
+    /// Returns false while a user of the old volumes runs. An unreachable one is killed as an unknown task if it returns.
+    /// </summary>
     public bool TrySwitch(VolumeOperation operation)
     {
-        var old = CopiesOf(operation).ToList();
-        if (old.Exists(copy => !copy.HasEnded && copy.Task.State != TaskState.Unreachable)) return false;
+        if (UsersOf(operation).Any(copy => !copy.HasEnded && copy.Task.State != TaskState.Unreachable)) return false;
 
+        var old = CopiesOf(operation).ToList();
         var record = RecordOf(operation);
         foreach (var copy in old)
         {
@@ -31,6 +66,7 @@ internal sealed class VolumeSwitch(SchedulerState state, VolumeMarks marks)
             state.Orphans.Replace(copy);
         }
 
+        state.Orphans.Forget(record.Task.InstanceId);
         marks.Watch(_table.Add(record));
         _table.Services[operation.Request.ServiceId].Backoffs.Clear();
         return true;
@@ -38,14 +74,6 @@ internal sealed class VolumeSwitch(SchedulerState state, VolumeMarks marks)
 
     private IEnumerable<CopyState> CopiesOf(VolumeOperation operation) => _table.Services[operation.Request.ServiceId].Copies
         .Where(copy => copy is { HasVolumes: true, Record.IsWiped: false } && copy.Number == operation.Request.Number);
-
-    private IEnumerable<CopyState> MountersOf(ServiceState holder)
-    {
-        if (!GroupVolumes.IsHolder(holder.Definition)) return [];
-
-        var neighbours = _table.ServicesIn(Definitions.ServiceIds.Parent(holder.Id)).SelectMany(one => _table.Services[one.Id].Copies);
-        return neighbours.Where(copy => GroupVolumes.HoldersOf(Work.Of(copy.Definition)).Contains(holder.Id));
-    }
 
     /// <summary>A moved copy keeps its version, because a fallback must know which version has written to the data.</summary>
     private CopyRecord RecordOf(VolumeOperation operation)

@@ -113,6 +113,7 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
             var change = await WithUsers(await build()) with
             {
                 Force = request.Flag("force", forceByDefault),
+                MayDeleteBackups = request.Flag("deleteBackups"),
                 Principal = request.Principal,
                 ClientIp = request.Http.Connection.RemoteIpAddress?.ToString(),
                 Uri = request.Http.Request.Path,

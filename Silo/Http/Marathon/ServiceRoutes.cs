@@ -81,6 +81,8 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         var receipt = dryRun ? new() : DeploymentWriter.Receipt(result.Deployment);
         var jobChanges = jobs.Differences(result.Deployment);
         var removals = await removed.Apply(request, dryRun);
+        if (dryRun && result.Message is { } deletions) warnings = [.. warnings, deletions];
+
         ServiceDifference[] all = [.. changes, .. jobChanges, .. groupChanges, .. removals];
         return Json(receipt with { Changes = all, Warnings = warnings is [] ? null : warnings });
     }

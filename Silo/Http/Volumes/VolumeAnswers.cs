@@ -18,6 +18,7 @@ internal static class VolumeAnswers
             RequestedBy = RequesterOf(request),
             EndedAt = operation.EndedAt,
             StoppedAt = operation.PausedAt,
+            StoppedSeconds = operation.StoppedFor?.TotalSeconds,
             Step = operation.EndedAt is null ? OperationText.Of(operation.Step) : null,
             Percent = operation.EndedAt is null ? operation.Percent : null,
             Waiting = operation.WaitReason,
@@ -36,7 +37,16 @@ internal static class VolumeAnswers
     }
 
     private static IEnumerable<BackupAnswer> NewestFirst(string copy, IEnumerable<BackupEntry> entries) =>
-        entries.Reverse().Select(entry => new BackupAnswer(copy, entry.Id, entry.Time));
+        entries.Where(entry => entry.State != BackupState.Expired).Reverse().Select(entry => new BackupAnswer(copy, entry.Id, entry.Time)
+        {
+            State = entry.State.ToString().ToLowerInvariant(),
+            CheckedAt = entry.CheckedAt,
+            ReadAt = entry.ReadAt,
+            Bytes = entry.Bytes,
+            Volume = entry.Series,
+            Paths = [.. entry.Volumes.Select(volume => volume.Path).OfType<string>()],
+            OtherCluster = entry.OtherCluster,
+        });
 
     private static string? RequesterOf(VolumeRequest request) => request switch
     {

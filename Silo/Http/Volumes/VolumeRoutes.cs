@@ -72,24 +72,28 @@ internal sealed class VolumeRoutes(MarathonRequest request)
         : throw MarathonException.Of(result.Refusal, result.Message!);
 
     /// <summary>Only the fields that the kind can use are known.</summary>
-    private static VolumeRequest ReadOptions(VolumeRequest plain, JsonNode? body)
+    private static (VolumeRequest Request, string? NewPasswordSecret) ReadOptions(VolumeRequest plain, JsonNode? body)
     {
         var errors = new FieldErrors();
         var fields = new JsonFields(body ?? new JsonObject(), "", errors);
         var kind = plain.Kind;
+        var secret = kind == VolumeOperationKind.Password ? fields.RequiredText("secret") : null;
         var result = plain with
         {
             AgentId = plain.FillsVolumes ? fields.NonEmptyText("agentId") : null,
             StopsCopy = kind == VolumeOperationKind.Export && fields.Bool("stop") is true,
             TokenHash = kind is VolumeOperationKind.Export or VolumeOperationKind.Import ? fields.RequiredText("tokenHash") : null,
             From = kind is VolumeOperationKind.Restore or VolumeOperationKind.List ? ReadFrom(fields, plain) : null,
-            Backup = kind == VolumeOperationKind.Restore ? fields.NonEmptyText("backup") : null,
+            Backup = kind is VolumeOperationKind.Restore or VolumeOperationKind.Verify ? fields.NonEmptyText("backup") : null,
+            IsNewRepository = kind == VolumeOperationKind.Backup && fields.Bool("newRepository") is true,
+            StopLimitSeconds = kind == VolumeOperationKind.Move ? fields.Number("stopLimitSeconds", min: 1) : null,
+            RemovesFormerKey = kind == VolumeOperationKind.Password && fields.Bool("removeFormer") is true,
         };
         fields.Check(IsHex(result.TokenHash, 64, 64), "tokenHash", "must be the token's SHA-256, in lower-case hexadecimal digits");
         fields.Check(IsHex(result.Backup, 8, 64), "backup", "must be an ID from 'mesos volumes backups'");
         fields.RefuseUnknown();
         errors.ThrowIfAny();
-        return result;
+        return (result, secret);
     }
 
     private static bool IsHex(string? text, int min, int max) =>
@@ -134,13 +138,14 @@ internal sealed class VolumeRoutes(MarathonRequest request)
 
         var bytes = await request.Http.ReadBytes();
         var body = bytes.Length == 0 ? null : MarathonJson.Parse(bytes);
-        var wanted = ReadOptions(new(kind, id, copy) { Principal = request.Principal }, body);
+        var (wanted, newPassword) = ReadOptions(new(kind, id, copy) { Principal = request.Principal }, body);
         var service = await Service(id);
         if (_access.Refusal(request.Principal, service.Task, hasVolumes: true) is { } denial) throw new MarathonException(403, denial);
         if (wanted.AgentId is { } agent) await DemandAgent(agent);
 
-        var usesRepository = kind is VolumeOperationKind.Backup or VolumeOperationKind.List or VolumeOperationKind.Restore;
-        wanted = wanted with { Policy = usesRepository ? await PolicyOf(service, wanted.From) : null };
+        var usesRepository = wanted.NeedsOnlyRepository || kind is VolumeOperationKind.Backup or VolumeOperationKind.Restore;
+        var policy = usesRepository ? await PolicyOf(service, wanted.From) : null;
+        wanted = wanted with { Policy = newPassword is null ? policy : HelperTasks.WithNewPassword(policy!, newPassword) };
         var helper = HelperTasks.TemplateOf(service.Task, wanted.Policy);
         await request.Service<SecretUse>().Validate(request.Principal, id, helper);
         var refusals = await request.Service<SubmissionGate>().Judge([(id, helper)]);

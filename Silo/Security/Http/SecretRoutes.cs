@@ -17,18 +17,22 @@ internal sealed class SecretRoutes(
     ApiRequest request, SecretStore store, SecretUse use, ServiceAccess access, AuthorizationService acls, SecretWriter writer,
     ClusterReader reader, IGrainFactory grains, SiloIdentity? identity = null)
 {
+    /// <summary>The use of a secret as a repository's password, which also counts as one of a backup.</summary>
+    private const string Password = "password";
+
     public async Task<IResult> Answer()
     {
         var role = request.Method == "POST" ? null : request.Value("role");
         var isCheckOnly = request is { Method: "PUT", Parts: [_, ..] } && request.IsCheckOnly;
+        var isForced = request.Method == "PUT" && request.Flag("force");
         var name = string.Join('/', request.Parts);
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
         {
             ("GET", []) => ApiRequest.Json(await Describe(await store.Refresh(), secret =>
                 (role ?? secret.Role) == secret.Role && acls.WouldAllow(AclAction.ViewRoles, request.Principal, secret.Role))),
-            ("PUT", []) => ApiRequest.Json(await Set(await ReadBatch(role))),
-            ("PUT", _) => ApiRequest.Json(await SetOne(Named(role, name), isCheckOnly)),
+            ("PUT", []) => ApiRequest.Json(await Set(await ReadBatch(role), isForced)),
+            ("PUT", _) => ApiRequest.Json(await SetOne(Named(role, name), isCheckOnly, isForced)),
             ("DELETE", [_, ..]) => ApiRequest.Json(await Remove(Named(role, name))),
             ("POST", ["rotate-key"]) => ApiRequest.Json(await RotateKey()),
             _ => throw request.NoRoute(),
@@ -55,21 +59,21 @@ internal sealed class SecretRoutes(
     }
 
     /// <summary>A check answers with the secret as it is now, so that the caller learns who uses it.</summary>
-    private async Task<SecretAnswer> SetOne(StoredSecret secret, bool isCheckOnly)
+    private async Task<SecretAnswer> SetOne(StoredSecret secret, bool isCheckOnly, bool isForced)
     {
         var given = new SecretUpdate(secret, (await request.Http.ReadBody<SecretRequest>()).Value);
-        if (!isCheckOnly) return (await Set([given]))[0];
+        if (!isCheckOnly) return (await Set([given], isForced))[0];
 
-        await Validate(given);
+        await Validate(given, isForced);
         var stored = await Describe(await store.Refresh(), one => one.Key == secret.Key);
         return stored.FirstOrDefault() ?? new(secret.Name, secret.Role, DateTimeOffset.UnixEpoch, [], [], null);
     }
 
-    private async Task<SecretAnswer[]> Set(List<SecretUpdate> values)
+    private async Task<SecretAnswer[]> Set(List<SecretUpdate> values, bool isForced)
     {
         foreach (var value in values)
         {
-            await Validate(value);
+            await Validate(value, isForced);
         }
 
         var stored = await writer.Put(values);
@@ -78,7 +82,7 @@ internal sealed class SecretRoutes(
         return await Describe(stored, one => keys.Contains(one.Key));
     }
 
-    private async Task Validate(SecretUpdate given)
+    private async Task Validate(SecretUpdate given, bool isForced)
     {
         if (given.Value.Length is 0 or > SecretCatalog.MaxValueBytes)
         {
@@ -88,7 +92,29 @@ internal sealed class SecretRoutes(
         if (!store.IsConfidential) throw new ApiException(409, SecretStore.NotConfidential);
         store.Keys.Reload();
         await ProtectCertificate(given.Secret, given.Value);
+        if (!isForced) await ProtectBackups(given);
     }
+
+    /// <summary>The cluster may have the only copy of a password, and without it no backup can be read.</summary>
+    private async Task ProtectBackups(SecretUpdate given)
+    {
+        var catalog = await store.Refresh();
+        if (catalog.Secrets.GetValueOrDefault(given.Secret.Key) is not { } stored) return;
+        if (catalog.Decrypt(stored).Value is not { } present || present.AsSpan().SequenceEqual(given.Value)) return;
+
+        var services = (await new SchedulerClient(request).Ask(grain => grain.ReadAll())).Services;
+        var user = services.Where(one => PasswordOf(one.Definition, catalog) == stored.Key)
+            .FirstOrDefault(one => one.Backups.Any(copy => copy.SucceededAt is not null) || one.Definition.Instances == 0);
+        if (user is null) return;
+
+        var name = access.Shows(request.Principal, user.Definition.Task) ? user.Definition.Id[1..] : "SERVICE";
+        throw new ApiException(
+            409, $"Secret '{stored.Name}' is the password of backups, which another value would not open. Change both with "
+            + $"'mesos volumes password {name}'. If the repository has this value already, add --force");
+    }
+
+    private static string? PasswordOf(ServiceDefinition service, SecretCatalog catalog) =>
+        service.Backup is { } policy ? catalog.Find(service.Task.Role, policy.PasswordSecret, isService: true)?.Key : null;
 
     /// <summary>Routers take a new value at once, without a deployment that could fail.</summary>
     private async Task ProtectCertificate(StoredSecret secret, byte[] value)
@@ -106,7 +132,8 @@ internal sealed class SecretRoutes(
         var catalog = await store.Refresh();
         if (!catalog.Secrets.ContainsKey(secret.Key))
             throw new ApiException(404, $"Role '{secret.Role}' has no secret '{secret.Name}'");
-        var users = (await Users(catalog))[secret.Key].Select(one => one.IsShown ? $"{one.Kind} {one.Id}" : $"another owner's {one.Kind}");
+        var users = (await Users(catalog))[secret.Key].Where(one => one.Kind != Password)
+            .Select(one => one.IsShown ? $"{one.Kind} {one.Id}" : $"another owner's {one.Kind}");
         if (users.Distinct().ToList() is [_, ..] named) throw InUse(string.Join(", ", named));
         var cluster = await reader.Read(request.Http.RequestAborted);
         // An executor can write any label, so a task counts only for a secret that its role could get.
@@ -148,7 +175,7 @@ internal sealed class SecretRoutes(
         [
             .. catalog.Secrets.Values.Where(selects).OrderBy(one => one.Key, StringComparer.Ordinal).Select(one => new SecretAnswer(
                 one.Name, one.Role, DateTimeOffset.FromUnixTimeMilliseconds(one.Version), Shown(one, "service"), Shown(one, "job"),
-                catalog.Decrypt(one).Problem)),
+                catalog.Decrypt(one).Problem) { Backups = Shown(one, "backup"), Unlocks = Shown(one, Password) }),
         ];
 
         string[] Shown(StoredSecret secret, string kind) =>
@@ -172,7 +199,12 @@ internal sealed class SecretRoutes(
             let secret = catalog.Find(service.Task.Role, name, isService: true)
             where secret is not null
             select (secret.Key, Work: (Kind: "service", service.Id, service.Task));
-        return declared.Concat(ofAcme)
+        var passwords =
+            from service in services
+            let key = PasswordOf(service, catalog)
+            where key is not null
+            select (Key: key, Work: (Kind: Password, service.Id, service.Task));
+        return declared.Concat(ofAcme).Concat(passwords)
             .ToLookup(one => one.Key, one => (one.Work.Kind, one.Work.Id, access.Shows(request.Principal, one.Work.Task)));
     }
 }

@@ -41,6 +41,9 @@ internal static class RefusalCodes
     /// <summary>The principal's share of the scheduler's state has no room. The request can succeed once other work has ended.</summary>
     public const string Full = "full";
 
+    /// <summary>The change would delete backups. It is taken with <c>deleteBackups=true</c>.</summary>
+    public const string DeletesBackups = "deletes-backups";
+
     /// <summary>The cluster's state rules the request out for another reason.</summary>
     public const string Conflict = "conflict";
 

@@ -72,6 +72,14 @@ internal sealed unsafe partial class DirectoryHandle : IDisposable
         return opened >= 0;
     }
 
+    /// <summary>Returns null if the name is missing.</summary>
+    public FileStatus? StatusOf(RawName name)
+    {
+        var status = FileStatusStore.Of(Descriptor, name);
+        Check(status is null ? -1 : 0, name, NotFound);
+        return status;
+    }
+
     /// <summary>Holds a file of any kind without opening its content. Returns null if the name is missing.</summary>
     public SafeFileHandle? OpenPath(RawName name)
     {

@@ -39,6 +39,11 @@ internal readonly record struct FileStatus
     /// <summary>Seconds since 1970.</summary>
     public long ModifiedSeconds { get; init; }
 
+    /// <summary>Those beyond <see cref="ModifiedSeconds"/>.</summary>
+    public uint ModifiedNanoseconds { get; init; }
+
+    public FileTime ModifiedTime => new(ModifiedSeconds, ModifiedNanoseconds);
+
     /// <summary>Nanoseconds since 1970, or 0 on a file system that does not record it.</summary>
     public long BornNanoseconds { get; init; }
 

@@ -24,6 +24,9 @@ internal static partial class FileStatusStore
     /// <summary>Of a path that need not be valid UTF-8. A link is a link.</summary>
     public static FileStatus? Of(RawName path) => Read(Descriptors.CurrentDirectory, path.ToCString(), NoFollow, AllFields);
 
+    /// <summary>Of a name in an open directory. A link is a link.</summary>
+    public static FileStatus? Of(int directory, RawName name) => Read(directory, name.ToCString(), NoFollow, AllFields);
+
     public static FileStatus? Of(SafeFileHandle handle) => Of((int)handle.DangerousGetHandle());
 
     public static FileStatus? Of(int descriptor) => Read(descriptor, NoPath, EmptyPath, AllFields);
@@ -53,6 +56,7 @@ internal static partial class FileStatusStore
             Size = raw.Size,
             AllocatedBytes = raw.Blocks * BlockBytes,
             ModifiedSeconds = raw.ModifiedSeconds,
+            ModifiedNanoseconds = raw.ModifiedNanoseconds,
             BornNanoseconds = (raw.BornSeconds * 1_000_000_000) + raw.BornNanoseconds,
             ChangedNanoseconds = (raw.ChangedSeconds * 1_000_000_000) + raw.ChangedNanoseconds,
             IsMountRoot = (raw.Attributes & MountRoot) != 0,
@@ -92,6 +96,7 @@ internal static partial class FileStatusStore
         [FieldOffset(96)] public readonly long ChangedSeconds;
         [FieldOffset(104)] public readonly uint ChangedNanoseconds;
         [FieldOffset(112)] public readonly long ModifiedSeconds;
+        [FieldOffset(120)] public readonly uint ModifiedNanoseconds;
         [FieldOffset(128)] public readonly uint Major;
         [FieldOffset(132)] public readonly uint Minor;
 

@@ -7,12 +7,6 @@ namespace MesosOrleans.Protocol;
 [GenerateSerializer, Immutable, Alias("mesos.VolumeHelper")]
 internal sealed record VolumeHelper
 {
-    /// <summary>The task's terminal status carries this file of the sandbox as its data.</summary>
-    public const string ResultFile = "result";
-
-    /// <summary>The task connects to this port of the loopback address, and sends the secret as its first line.</summary>
-    public const string PortVariable = "MESOS_STREAM_PORT", SecretVariable = "MESOS_STREAM_SECRET";
-
     /// <summary>The route at which an agent joins a caller to the task that waits for the caller's token.</summary>
     public const string Route = "/slave(1)/volume_stream", TokenHeader = "Mesos-Stream-Token";
 
@@ -26,11 +20,11 @@ internal sealed record VolumeHelper
     [Id(1)]
     public HelperHooks? Hooks { get; init; }
 
-    /// <summary>Set if the task takes connections. See <see cref="HashOf"/>.</summary>
+    /// <summary>Set if the task takes a stream. See <see cref="HashOf"/>.</summary>
     [Id(2)]
     public string? TokenHash { get; init; }
 
-    /// <summary>Set if the task makes connections.</summary>
+    /// <summary>Set if the task opens streams to another agent.</summary>
     [Id(3)]
     public HelperPeer? Peer { get; init; }
 

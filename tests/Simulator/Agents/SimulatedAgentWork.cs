@@ -68,6 +68,9 @@ internal sealed class SimulatedAgentWork : IAgentWork
     public void Drain(FrameworkId framework, TaskId task, TimeSpan? atMost) =>
         Step(effects => _machine.Kills.Drain(framework, task, atMost, Now, effects));
 
+    public void Report(ContainerId helper, ImmutableArray<byte> data) =>
+        Step(effects => _machine.Checks.HelperReported(helper, data, Now, effects));
+
     public void Forget(FrameworkId framework, TaskId task) => Step(effects => _machine.Table.Forget(framework, task, effects));
 
     public void Acknowledge(FrameworkId framework, TaskId task, Guid uuid) =>

@@ -1,4 +1,6 @@
+using System.Text;
 using MesosOrleans.Services;
+using MesosOrleans.VolumeSteps;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
@@ -19,6 +21,9 @@ internal sealed class DataChecks(SimulatedCluster cluster, SimulatedServices ser
     /// <summary>The successor of each instance, once a copy has started on that.</summary>
     private readonly Dictionary<string, string> _successors = [];
 
+    /// <summary>The backups during whose reading the copy has started.</summary>
+    private readonly HashSet<string> _torn = [];
+
     private bool _wasRestored;
 
     public void Restored() => _wasRestored = true;
@@ -32,7 +37,15 @@ internal sealed class DataChecks(SimulatedCluster cluster, SimulatedServices ser
         foreach (var operation in turn.Writes.Values.OfType<VolumeOperation>())
         {
             cluster.Trace?.Invoke($"operation {operation.Id} is {operation.State} at {operation.Step}: {operation.Message}");
-            if (operation.Target?.Task.InstanceId is { } target && _content.TryAdd(target, null) && operation.Source is { } source)
+            if (operation.State == VolumeOperationState.Succeeded && _torn.Contains(operation.Id))
+                cluster.Model.Violate("rule 11", $"backup {operation.Id} has succeeded, although its copy ran while it was read");
+            if (operation.Target?.Task.InstanceId is not { } target) continue;
+
+            var isReverted = operation is { Request.Kind: VolumeOperationKind.Revert, State: VolumeOperationState.Succeeded };
+            if (isReverted) _successors.Remove(target);
+
+            var isNew = operation.Request.Kind != VolumeOperationKind.Revert && _content.TryAdd(target, null);
+            if ((isNew || isReverted) && operation.Source is { } source)
                 _origins[target] = (source.InstanceId, operation.Request.Kind == VolumeOperationKind.Move);
         }
     }
@@ -88,20 +101,54 @@ internal sealed class DataChecks(SimulatedCluster cluster, SimulatedServices ser
             cluster.Model.Violate("rule 11", $"{task.Id} lacks what {_content[origin.Old]} has written");
     }
 
-    private void Play(SimulatedTask task, string work)
+    private void Play(SimulatedTask task, string work, bool hasAsked = false)
     {
         if (work.StartsWith("receive", StringComparison.Ordinal)) return;
 
-        // The agent holds an exclusive helper back until the copy has ended.
-        if (task.IsExclusive && IsInUse(task.Instance) && task.Launch.Runs)
+        // The agent holds an exclusive helper back until the copy has ended. A backup's helper asks for that end.
+        var asksForStop = work == "save" && task.Order.StopsCopy;
+        if (asksForStop && task.Launch.Runs && !hasAsked)
         {
-            cluster.World.After(TimeSpan.FromMilliseconds(50), () => Play(task, work));
+            cluster.World.After(cluster.World.Between(10, 1_000), () => AskForStop(task, work));
+            return;
+        }
+
+        if ((task.IsExclusive || asksForStop) && IsInUse(task.Instance) && task.Launch.Runs)
+        {
+            cluster.World.After(TimeSpan.FromMilliseconds(50), () => Play(task, work, hasAsked));
             return;
         }
 
         var read = _content.GetValueOrDefault(task.Instance ?? "", "");
         cluster.World.After(cluster.World.Between(10, 3_000), () => Finish(task, work, read));
     }
+
+    /// <summary>The helper fails if its agent is not the one that has started it, because its connection breaks.</summary>
+    private void AskForStop(SimulatedTask task, string work)
+    {
+        if (!task.Launch.Runs) return;
+
+        var agent = task.Machine!.Agent;
+        var progress = StepJson.Write(new StepProgress { WantsStop = true });
+        agent?.Work.Report(task.Container!.Run.Container, [.. Encoding.UTF8.GetBytes(progress)]);
+        Watch();
+        Play(task, work, hasAsked: true);
+
+        void Watch()
+        {
+            if (!task.Launch.Runs) return;
+
+            if (agent is null || task.Machine.Agent != agent) task.End(isSuccess: false);
+            else cluster.World.After(TimeSpan.FromMilliseconds(500), Watch);
+        }
+    }
+
+    /// <summary>Every list shows one backup, so that a restore has something to choose.</summary>
+    private static StepResult ResultOf(string work) => new()
+    {
+        Digest = "digest",
+        Snapshots = work is "save" or "choose" or "restore" ? [new("0123abcd", DateTimeOffset.UnixEpoch)] : [],
+    };
 
     private void Finish(SimulatedTask task, string work, string? read)
     {
@@ -113,6 +160,11 @@ internal sealed class DataChecks(SimulatedCluster cluster, SimulatedServices ser
         if (isSuccess && work == "restore") _content[task.Instance!] = "a backup";
         if (isSuccess && work == "send-final") _content[receiver!.Instance!] = read;
 
+        if (isSuccess && work == "save" && task.Order.StopsCopy && read != _content.GetValueOrDefault(task.Instance!, "") && !_wasRestored)
+            _torn.Add(task.Order.Label!.Operation);
+
+        task.Container!.Output = StepJson.Write(ResultOf(work));
+        receiver?.Container!.Output = task.Container.Output;
         receiver?.End(isSuccess);
         task.End(isSuccess);
     }

@@ -1,4 +1,5 @@
 using MesosOrleans.Protocol;
+using MesosOrleans.VolumeSteps;
 
 namespace MesosOrleans.Bench.Simulation.Cluster;
 
@@ -26,6 +27,8 @@ internal sealed class SimulatedTask(LaunchModel launch, TaskInfo info)
     public string? HelperWork => info.Setup?.Helper is null ? null : Command.Split(' ')[^1];
 
     public bool IsExclusive => info.Setup?.Helper?.IsExclusive == true;
+
+    public StepOrder Order => StepJson.Read<StepOrder>(Variable(StepOrder.Variable)!)!;
 
     /// <summary>The same for both helpers of a move.</summary>
     public string? TokenHash => info.Setup?.Helper is { Peer: { } peer } ? VolumeHelper.HashOf(peer.Token) : info.Setup?.Helper?.TokenHash;
@@ -76,11 +79,7 @@ internal sealed class SimulatedTasks(SimulatedCluster cluster, SimulatedServices
         task.Machine = machine;
         task.Container = container;
         services.Data.Started(task);
-        if (task.HelperWork is not null)
-        {
-            container.Output = "digest";
-            return;
-        }
+        if (task.HelperWork is not null) return;
 
         if (services.Queues)
         {

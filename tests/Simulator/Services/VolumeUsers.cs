@@ -8,8 +8,7 @@ internal sealed class VolumeUsers(SimulatedCluster cluster, SimulatedServices se
 {
     private static readonly BackupPolicy Policy = new() { Repository = "/backups", PasswordSecret = "key", StopsCopy = true, Mem = 32 };
 
-    private static readonly VolumeOperationKind[] Kinds =
-        [Move, Move, Move, Restore, Restore, Backup];
+    private static readonly VolumeOperationKind[] Kinds = [Move, Move, Move, Restore, Restore, Backup, Backup, Revert];
 
     public void Change(ServicesActivation scheduler, Random random)
     {
@@ -34,7 +33,7 @@ internal sealed class VolumeUsers(SimulatedCluster cluster, SimulatedServices se
 
     private void Start(ServicesActivation scheduler, VolumeOperationKind kind, int number)
     {
-        var request = new VolumeRequest(kind, ServiceUsers.Database, number) { Policy = kind == Move ? null : Policy };
+        var request = new VolumeRequest(kind, ServiceUsers.Database, number) { Policy = kind is Move or Revert ? null : Policy };
         Trace($"asks for {kind} of copy {number}", scheduler.Machine.Volumes.Requests.Start(request));
     }
 

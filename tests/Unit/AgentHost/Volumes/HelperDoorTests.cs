@@ -15,7 +15,7 @@ public sealed class HelperDoorTests
         using var door = new HelperDoor(new FakeTimeProvider());
         using var silent = await Connect(door, "");
         using var wrong = await Connect(door, new string('0', door.Secret.Length) + "\n");
-        using var task = await Connect(door, door.Secret + "\n");
+        using var task = await Connect(door, door.Secret + "\nstream\n");
 
         using var accepted = await door.Accept(CancellationToken.None);
 

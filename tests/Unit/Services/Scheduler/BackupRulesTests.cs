@@ -98,12 +98,6 @@ public sealed class BackupRulesTests
         Assert.Matches("^the backup .* offered (no )?room$", entries[0].OperationReason);
     }
 
-    [Fact]
-    public void Lines_that_restic_would_not_write_are_left_out() => Assert.Equal(
-        ["0123abcd", "89abcdef"],
-        BackupRules.ReadEntries("2030-01-02T03:04:05.123456789+01:00 89abcdef\nnoise\n2030-01-01T00:00:00Z 0123abcd\n2030-01-01 <script>")
-            .Select(entry => entry.Id));
-
     private static ServiceDefinition Database(string fields = "'instances':1") =>
         GroupWorld.App($"{{'id':'db','cmd':'serve',{Volume},{fields}}}");
 

@@ -1,0 +1,40 @@
+using MesosOrleans.FileTrees;
+using MesosOrleans.VolumeSteps;
+
+namespace MesosOrleans.VolumeHelpers;
+
+/// <summary>What every step works with: its order, its volumes, its agent and its temporary files.</summary>
+internal sealed class StepContext(StepOrder order)
+{
+    public StepOrder Order => order;
+
+    public AgentDoor Agent { get; } = new();
+
+    public ScratchDirectory Scratch { get; } = new(order.Scratch);
+
+    /// <summary>The full path of each volume, without links, because restic and rsync would save the link itself.</summary>
+    public string[] Volumes => field ??= [.. order.Paths.Select((_, index) => Resolve($".volumes/{index}"))];
+
+    public string ClusterId { get; } = Environment.GetEnvironmentVariable(HelperProtocol.ClusterVariable) ?? "";
+
+    /// <summary>A switch must not be followed by a power cut that loses the files.</summary>
+    public void Flush() => Array.ForEach(Volumes, DiskBlocks.FlushFileSystem);
+
+    /// <summary>Shows that former volumes are still there, and still have files.</summary>
+    public StepResult ConfirmVolumes() => Volumes.Any(volume => TreeWalk.Of(volume).Any())
+        ? new()
+        : throw new StepException("the former volume is empty");
+
+    public void Finish(StepResult result)
+    {
+        if (result.Scratch is null) Scratch.Remove();
+
+        File.WriteAllText(HelperProtocol.ResultFile, StepJson.Write(result));
+    }
+
+    private static string Resolve(string path)
+    {
+        using var directory = DirectoryHandle.Open(path);
+        return new FileInfo(directory.ProcPath).LinkTarget!;
+    }
+}

@@ -1,0 +1,162 @@
+using System.Text.Json;
+using MesosOrleans.FileTrees;
+using MesosOrleans.VolumeSteps;
+using Microsoft.Win32.SafeHandles;
+
+namespace MesosOrleans.VolumeHelpers;
+
+/// <summary>
+/// Makes a snapshot. If the copy stops for it, a draft first sends the data of the running copy, and is the parent of the real snapshot.
+/// The
+/// stop then lasts only for what has changed since.
+/// </summary>
+internal sealed class BackupSteps(StepContext step)
+{
+    private static readonly TimeSpan GatePollInterval = TimeSpan.FromMilliseconds(5);
+
+    private readonly ResticClient _restic = new(step);
+    private readonly StepOrder _order = step.Order;
+    private string? _saved;
+    private string? _unread;
+
+    private string ExtrasFile => step.Scratch.PathOf("volume-extras.json");
+
+    /// <summary>Opens and locks the repository, and lists the copy's snapshots.</summary>
+    public StepResult Prepare()
+    {
+        var list = new SnapshotList(step, _restic);
+        var listing = _restic.PastLocks(() => list.Ask());
+
+        // restic refuses to initialise a repository that exists, and then the first error is the one to report.
+        var isNew = !listing.IsSuccess && _order.MayCreateRepository && _restic.Ask(["init"]).IsSuccess;
+        if (!listing.IsSuccess && _order.MayCreateRepository && !isNew) listing = _restic.PastLocks(() => list.Ask());
+
+        var snapshots = list.Describe(isNew ? [] : listing.Read<ResticSnapshot[]>());
+        var parent = Array.Exists(snapshots, one => one.Id == _order.Parent) ? _order.Parent : null;
+        return new() { Scratch = step.Scratch.Path, Snapshots = snapshots, DraftId = _order.SendsDraft ? SendDraft(parent) : null };
+    }
+
+    public StepResult Save()
+    {
+        var volumes = step.Volumes.Zip(_order.Paths, VolumeSurvey.Measure).ToArray();
+        var tags = SnapshotTags.OfBackup(_order.Label!, step.ClusterId, step.Volumes, volumes, ExtrasFile);
+
+        // Without the draft's time, nothing tells which of its files were still being written.
+        var parent = _order.SendsDraft && step.Scratch.Began is null ? null : _order.Parent;
+        string[] arguments = [.. ArgumentsOf(parent, tags), ExtrasFile];
+        File.WriteAllText(ExtrasFile, "[]");
+        var outcome = _restic.PastLocks(() => SaveOnceLocked(arguments));
+        if (_saved is null || _unread is not null || outcome.Code is not (0 or ResticOutput.Incomplete))
+        {
+            throw new StepException(_unread is null ? outcome.Cause : ResticOutput.HideLogin(_unread));
+        }
+
+        var snapshot = new Snapshot(_saved, TimeProvider.System.GetUtcNow()) { Label = _order.Label!, Volumes = volumes };
+        return new() { Scratch = step.Scratch.Path, Snapshots = [snapshot] };
+    }
+
+    private string SendDraft(string? parent)
+    {
+        // After the flush, a write through a memory mapping changes the file's time again.
+        step.Scratch.NoteBeginning();
+        step.Flush();
+        var arguments = ArgumentsOf(parent, SnapshotTags.OfDraft(_order.Label!, step.ClusterId));
+        var outcome = _restic.PastLocks(() => _restic.Run(arguments, new() { OnOutput = TakeOutput }));
+        return _saved ?? throw new StepException(outcome.Cause);
+    }
+
+    private string[] ArgumentsOf(string? parent, IEnumerable<string> tags) =>
+    [
+        "backup", "--host", _order.Name, parent is null ? "--force" : $"--parent={parent}", .. tags.Select(tag => $"--tag={tag}"),
+        .. step.Volumes.Select(volume => $"--exclude={ResticRules.PatternOf(volume)}/{TreeWalk.LostAndFound}"), .. step.Volumes,
+    ];
+
+    /// <summary>
+    /// restic reads its exclusions once it has the lock. They come from a pipe, so restic waits there until the copy has stopped.
+    /// </summary>
+    private ResticOutcome SaveOnceLocked(string[] arguments)
+    {
+        var gate = CreateGate();
+        var options = new ChildOptions { OnOutput = TakeOutput, IsHopeless = NoteUnread };
+        var restic = _restic.Start([.. arguments, $"--exclude-file={gate}"], options);
+        try
+        {
+            using var opened = AwaitReader(gate, restic);
+            if (opened is not null) Settle();
+        }
+        catch
+        {
+            restic.End();
+            throw;
+        }
+
+        return ResticClient.Finish(restic, []);
+    }
+
+    private string CreateGate()
+    {
+        var name = new RawName("gate");
+        using var scratch = DirectoryHandle.Open(step.Scratch.Path);
+        scratch.TryUnlink(name);
+        scratch.CreatePipe(name);
+        return step.Scratch.PathOf(name.Bytes);
+    }
+
+    /// <summary>Returns null if restic has ended instead.</summary>
+    private static SafeFileHandle? AwaitReader(string gate, ChildProcess restic)
+    {
+        var began = TimeProvider.System.GetTimestamp();
+        while (!restic.EndsWithin(GatePollInterval))
+        {
+            var opened = FileNative.OpenAtOnce(gate, FileNative.WriteOnly | FileNative.CloseOnExec, 0);
+            if (!opened.IsInvalid) return opened;
+            if (TimeProvider.System.GetElapsedTime(began) > ResticClient.AnswerTimeout) throw ResticClient.Silence();
+        }
+
+        return null;
+    }
+
+    /// <summary>Does what must lie between the lock and the reading of the files.</summary>
+    private void Settle()
+    {
+        if (_order.StopsCopy) AgentDoor.AwaitStop();
+
+        var began = _order.SendsDraft ? step.Scratch.Began : null;
+        List<VolumeExtras> all = [];
+        foreach (var volume in step.Volumes)
+        {
+            all.Add(new());
+            foreach (var entry in TreeWalk.Of(volume))
+            {
+                all[^1].Note(entry);
+                if (entry.IsFile && began is { } since && entry.MayHaveChangedSince(since)) Touch(entry);
+            }
+        }
+
+        File.WriteAllBytes(ExtrasFile, JsonSerializer.SerializeToUtf8Bytes([.. all], ExtrasJson.Default.VolumeExtrasArray));
+    }
+
+    /// <summary>
+    /// Only the first write to a mapped page changes a file's times, so the draft can have old content under the present times. A new ctime
+    /// makes restic read the file again.
+    /// </summary>
+    private static void Touch(TreeEntry entry)
+    {
+        var isOwn = Environment.IsPrivilegedProcess || entry.Status.UserId == Launcher.Native.geteuid();
+        if (isOwn) entry.Parent.SetMode(entry.Name, entry.Status.Mode);
+    }
+
+    private void TakeOutput(string line)
+    {
+        _saved = ResticOutput.SavedId(line) ?? _saved;
+        step.Agent.ReportPercent(line);
+    }
+
+    /// <summary>An interrupted restic saves no snapshot, so none that lacks a file is left behind.</summary>
+    private bool NoteUnread(string line)
+    {
+        if (ResticOutput.IsUnreadFile(line)) _unread ??= line;
+
+        return _unread is not null;
+    }
+}
