@@ -56,8 +56,6 @@ internal static class ServiceFields
         return json;
     }
 
-    public static bool IsLive(string name) => Array.Exists(Live, field => field.Name == name);
-
     /// <summary>The rules that involve several fields.</summary>
     private static void Validate(JsonFields json, ServiceDefinition service)
     {

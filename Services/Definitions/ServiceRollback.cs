@@ -16,11 +16,9 @@ internal static class ServiceRollback
     public static bool HasSameSettings(ServiceDefinition one, ServiceDefinition other) =>
         JsonNode.DeepEquals(AppWriter.WriteSettings(one with { Instances = other.Instances }), AppWriter.WriteSettings(other));
 
-    /// <summary>
-    /// With <c>everyAgent</c> the number of copies means something else, so it is kept only if both versions agree on that.
-    /// </summary>
+    /// <summary>With <c>everyAgent</c> the number of copies means something else, unless it is 0.</summary>
     public static ServiceDefinition AtScaleOf(ServiceDefinition current, ServiceDefinition version) =>
-        version.EveryAgent == current.EveryAgent ? version with { Instances = current.Instances } : version;
+        version.EveryAgent == current.EveryAgent || current.Instances == 0 ? version with { Instances = current.Instances } : version;
 
     /// <summary>The version that brought the current settings. Later ones have only scaled or restarted the service.</summary>
     public static DateTimeOffset SettingsSince(ServiceDefinition current, IEnumerable<ServiceDefinition> versions) =>

@@ -8,7 +8,7 @@ internal sealed class ExpiredJobs(IStoredRecords stored)
 {
     public const int Capacity = 1000;
 
-    /// <summary>By the job's name.</summary>
+    /// <summary>By role and name, so another team that takes the name erases nothing.</summary>
     public static readonly RecordKind<ExpiredJob> Kind = new("job-expired");
 
     private readonly Dictionary<string, ExpiredJob> _jobs = stored.All(Kind).ToDictionary();
@@ -17,16 +17,20 @@ internal sealed class ExpiredJobs(IStoredRecords stored)
 
     public void Add(ExpiredJob job, Turn turn)
     {
-        _jobs[job.Id] = job;
-        turn.Put(Kind, job.Id, job);
+        var key = KeyOf(job.Id, job.Owner.Role);
+        _jobs[key] = job;
+        turn.Put(Kind, key, job);
         if (_jobs.Count <= Capacity) return;
 
         var ofBusiest = _jobs.Values.GroupBy(one => one.Owner.Role).MaxBy(role => role.Count())!;
-        Forget(ofBusiest.MinBy(one => (one.HadResults, one.At))!.Id, turn);
+        var oldest = ofBusiest.MinBy(one => (one.HadResults, one.At))!;
+        Forget(oldest.Id, oldest.Owner.Role, turn);
     }
 
-    public void Forget(string id, Turn turn)
+    public void Forget(string id, string role, Turn turn)
     {
-        if (_jobs.Remove(id)) turn.Delete(Kind, id);
+        if (_jobs.Count > 0 && _jobs.Remove(KeyOf(id, role))) turn.Delete(Kind, KeyOf(id, role));
     }
+
+    private static string KeyOf(string id, string role) => $"{id} {role}";
 }

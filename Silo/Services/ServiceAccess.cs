@@ -65,6 +65,10 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
             && deployment.Actions.All(action => showsService(action.ServiceId));
     }
 
+    /// <summary>A change of groups alone, or of nothing, names no service by which to hide it. Others find it only by its ID.</summary>
+    public bool Lists(string? principal, Deployment deployment) =>
+        !deployment.Actions.IsEmpty || deployment.Principal == principal || !HidesAny(principal);
+
     /// <summary>Without stored owners, only the lock of a running deployment tells that its names have not changed hands.</summary>
     public bool ShowsOwners(string? principal, Deployment deployment) => deployment.Owners.IsEmpty
         ? deployment.EndedAt is null || deployment.Actions.IsEmpty || !HidesAny(principal)
@@ -80,7 +84,7 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
         {
             Services = shown,
             Groups = [.. view.Groups.Where(group => groups.Contains(group.Id) || (principal is not null && group.Principal == principal))],
-            Deployments = [.. view.Deployments.Where(one => Shows(principal, one, ids.Contains))],
+            Deployments = [.. view.Deployments.Where(one => Lists(principal, one) && Shows(principal, one, ids.Contains))],
         };
     }
 

@@ -28,18 +28,25 @@ internal static class HiddenFieldsLabel
 
     public static bool IsIn(JsonFields app) => Find(app) is not null;
 
-    /// <summary>Refuses an answer whose hidden fields are neither in it nor, with the same contents, in <paramref name="basis"/>.</summary>
+    /// <summary>Refuses an answer whose hidden fields are neither in it nor, with the same contents, in the stored app.</summary>
     /// <param name="app">The request's app. A field that it sets to null is left out on purpose.</param>
-    /// <param name="basis">The stored version from which the app gets the fields that it lacks, or null.</param>
-    public static void Validate(JsonFields app, ServiceDefinition? basis)
+    /// <param name="stored">The app from which it gets the fields that it lacks, or null.</param>
+    /// <exception cref="MarathonException">The stored app has other contents.</exception>
+    public static void Validate(JsonFields app, ServiceDefinition? stored)
     {
         if (Find(app) is not { } label) return;
 
-        var unknown = label.Split(',', StringSplitOptions.RemoveEmptyEntries).Except(basis is null ? [] : EntriesOf(basis));
+        var unknown = label.Split(',', StringSplitOptions.RemoveEmptyEntries).Except(stored is null ? [] : EntriesOf(stored));
         var lost = unknown.Select(entry => entry.Split(':')[0]).Where(name => !app.Mentions(name));
         if (string.Join(", ", lost) is not { Length: > 0 } names) return;
 
-        app.Error($"labels/{Name}", $"says that this answer leaves out {names}, which the cluster does not have for this ID as they were: "
+        if (stored is not null)
+        {
+            var cause = $"This answer leaves out {names}, in which {stored.Id} differs from it now";
+            throw MarathonException.Of(ServiceRefusal.Stale, $"{cause}: GET the app and change that, or send only 'version' to go back");
+        }
+
+        app.Error($"labels/{Name}", $"says that this answer leaves out {names}, which the cluster does not have for this ID: "
             + "add them, as 'mesos service status NAME --json' shows them, or remove the label to go without them");
     }
 

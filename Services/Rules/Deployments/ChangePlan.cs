@@ -115,7 +115,7 @@ internal sealed class ChangePlan
         return Refusal(order.Error) ?? new()
         {
             Definitions = [.. Edits.Select(edit => edit.After).OfType<ServiceDefinition>()],
-            Deployment = ChangesNothing && Reverts is null ? EmptyDeployment.At(Version) : new()
+            Deployment = ChangesNothing && Reverts is null ? EmptyDeployment.At(Version) with { Principal = Change.Principal } : new()
             {
                 Id = _table.Turn.NewId().ToString(),
                 Version = Version,

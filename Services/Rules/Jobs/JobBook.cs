@@ -112,7 +112,7 @@ internal sealed class JobBook : IWorkload
 
     public void Store(Job job, Turn turn)
     {
-        Expired.Forget(job.Definition.Id, turn);
+        Expired.Forget(job.Definition.Id, job.Definition.Task.Role, turn);
         var (stored, changes) = Write(job, turn);
         _graph.Propagate(stored, changes, turn);
     }

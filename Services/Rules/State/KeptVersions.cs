@@ -3,23 +3,13 @@ namespace MesosOrleans.Services;
 /// <summary>Chooses the versions of a service that no number of scalings or restarts pushes out.</summary>
 internal static class KeptVersions
 {
-    /// <summary>So many of the latest settings can be named in a rollback.</summary>
-    private const int SettingsKept = 10;
+    private const int ChangesKept = 10;
 
-    /// <summary>The newest version of each of the latest settings. A restart makes a configuration, but no new settings.</summary>
-    public static IEnumerable<ServiceDefinition> OfLatestSettings(ServiceState service)
-    {
-        ServiceDefinition? newer = null;
-        var found = 0;
-        foreach (var config in ConfigsOf(service).TakeWhile(_ => found < SettingsKept))
-        {
-            if (newer is not null && DefinitionComparer.HasSameConfig(newer, config)) continue;
-
-            newer = config;
-            found++;
-            yield return config;
-        }
-    }
+    /// <summary>The versions before and after each of the latest changes of settings. A rollback and a deployment name those.</summary>
+    public static IEnumerable<ServiceDefinition> AroundChanges(ServiceState service) => service.Versions.Zip(service.Versions.Skip(1))
+        .Where(pair => !HasSameSettings(pair.First, pair.Second))
+        .Take(ChangesKept)
+        .SelectMany(pair => new[] { pair.First, pair.Second });
 
     /// <summary>The previous settings, and the previous ones that have served. A plain rollback returns to one of them.</summary>
     public static IEnumerable<ServiceDefinition> ForRollback(ServiceState service)
@@ -28,6 +18,10 @@ internal static class KeptVersions
         var served = others.Where(config => service.Record.ServedConfigs.Contains(config.ConfigVersion));
         return others.Take(1).Concat(served.Take(1));
     }
+
+    /// <summary>A restart makes a configuration, but no new settings.</summary>
+    private static bool HasSameSettings(ServiceDefinition one, ServiceDefinition other) => DefinitionComparer.AreEqual(one.Live, other.Live)
+        && (one.ConfigVersion == other.ConfigVersion || DefinitionComparer.HasSameConfig(one, other));
 
     private static IEnumerable<ServiceDefinition> ConfigsOf(ServiceState service) =>
         service.Versions.DistinctBy(version => version.ConfigVersion);

@@ -46,7 +46,7 @@ internal sealed class VersionStore
 
         if (service.Versions.Length > VersionsKept)
         {
-            var wanted = KeptVersions.OfLatestSettings(service).Concat(KeptVersions.ForRollback(service));
+            var wanted = KeptVersions.AroundChanges(service).Concat(KeptVersions.ForRollback(service));
             used.UnionWith(wanted.Select(one => (DateTimeOffset?)one.Version));
         }
 

@@ -43,7 +43,7 @@ internal sealed class JobRoutes(MarathonRequest request)
     private async Task<Exception> NotFound(string id)
     {
         var expired = await new SchedulerClient(request).Ask(grain => grain.ReadExpiredJobs(id));
-        return expired is [var job] && _access.Shows(request.Principal, job.Owner.ToTask())
+        return expired.LastOrDefault(one => _access.Shows(request.Principal, one.Owner.ToTask())) is { } job
             ? MarathonException.Of(ServiceRefusal.NotFound, $"Job '{id}' does not exist any more: {job.Explain()}")
             : ApiException.NotFound("Job", id);
     }

@@ -67,7 +67,7 @@ internal sealed class AppRoutes(MarathonRequest request)
             var isMixed = stored is not null && !PodReader.IsPod(update) && AppUpdate.MixesVersions(stored, given);
             given.Check(!isMixed, "version", "must be given alone to go back to it: make the other changes afterwards");
             var version = given.Names.Except(["id"]).SequenceEqual(["version"]) ? given.Text("version") : null;
-            var whole = version is not null ? await SettingsOf(id, version, stored) : await Complete(update, given, stored);
+            var whole = version is not null ? await SettingsOf(id, version, stored) : Complete(update, given, stored);
             var fields = new JsonFields(whole.With(("id", id)), path, errors);
             edits[id] = AppUpdate.Edit(stored, AppReader.ReadAppOrPod(fields, isPod ?? PodReader.IsPod(whole)));
             size.Add(edits[id].Definition!);
@@ -83,11 +83,13 @@ internal sealed class AppRoutes(MarathonRequest request)
             return AppWriter.WriteSettings(target.WithLiveSettingsOf(stored ?? target));
         }
 
-        async Task<JsonObject> Complete(JsonObject update, JsonFields given, ServiceDefinition? stored)
+        JsonObject Complete(JsonObject update, JsonFields given, ServiceDefinition? stored)
         {
-            var basis = stored is null ? null : await ReportedVersions.OfApp(request, update, stored);
-            HiddenFieldsLabel.Validate(given, basis);
-            return AddOmitted(update, basis?.WithLiveSettingsOf(stored!), partial, isPod);
+            HiddenFieldsLabel.Validate(given, stored);
+            var isWhole = stored is null || !partial || AppUpdate.IsFullReport(given);
+            if (isWhole) TeamDefaults.Apply(request, update);
+
+            return AddOmitted(update, stored, !isWhole, isPod);
         }
 
         string IdOf(JsonNode? app) => url ?? ServiceIds.Resolve((app as JsonObject)?["id"]?.ToString() ?? "");
@@ -129,7 +131,7 @@ internal sealed class AppRoutes(MarathonRequest request)
 
     private async Task<IResult> Create()
     {
-        var body = TeamDefaults.Apply(request, await request.Definitions()) as JsonObject
+        var body = await request.Definitions() as JsonObject
             ?? throw MarathonException.Invalid(("/", "must be an object; PUT takes an array"));
         if (GroupUpdate.IsGroup(body)) throw MarathonException.Invalid(("/", "is a group: send it to /v2/groups"));
         var result = await _scheduler.Change(async () => await ReadChange(body, null, partial: false) switch

@@ -49,7 +49,7 @@ internal sealed class EventRoute(MarathonRequest request)
         var batch = await _scheduler.Ask(grain => grain.Events(cursor).WaitAsync(cancel));
         foreach (var e in batch.Events)
         {
-            if (e.Service is { } app ? _scheduler.Shows(app) : await _scheduler.Shows(e.Deployment!)) Add(EventWriter.Write(e));
+            if (e.Service is { } app ? _scheduler.Shows(app) : await _scheduler.Lists(e.Deployment!)) Add(EventWriter.Write(e));
         }
 
         return batch.Missed ? await Resynchronize() : batch.Cursor;

@@ -73,14 +73,14 @@ internal sealed class GroupRoutes(MarathonRequest request)
 
     private async Task<IResult> Put(string url)
     {
-        var (body, dryRun, creates) = (await request.Definitions(), request.Flag("dryRun"), request.Method == HttpMethods.Post);
+        var body = TeamDefaults.Apply(request, await request.Definitions());
+        var (dryRun, creates) = (request.Flag("dryRun"), request.Method == HttpMethods.Post);
         var id = GroupUpdate.IdOf(body, url);
         var result = await _scheduler.Change(async () =>
         {
             var tree = await Tree();
             var kind = creates ? GroupWrite.File : GroupWrite.Marathon;
-            var reported = await ReportedVersions.OfGroup(request, body, tree);
-            var change = GroupUpdate.Put(tree, url, body, kind, reported) with { DryRun = dryRun };
+            var change = GroupUpdate.Put(tree, url, body, kind) with { DryRun = dryRun };
             return creates && (id == ServiceIds.Root ? !tree.View.Services.IsEmpty : tree.Find(id) is not null)
                 ? throw MarathonException.Of(ServiceRefusal.Exists, $"Group {id} is already created. Use PUT to change this group.")
                 : change;

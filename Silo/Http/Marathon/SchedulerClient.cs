@@ -95,14 +95,13 @@ internal sealed class SchedulerClient(ApiRequest request, bool? isPod = null)
         !_access.HidesAny(request.Principal) || _access.Shows(request.Principal, deployment, _ => false)
         || _access.Shows(request.Principal, deployment, (await ReadSome(deployment.Actions.Select(a => a.ServiceId))).ContainsKey);
 
+    public async Task<bool> Lists(Deployment deployment) => _access.Lists(request.Principal, deployment) && await Shows(deployment);
+
     /// <summary>Running and ended deployments, newest first.</summary>
     public async Task<IEnumerable<Deployment>> History(ServicesView visible)
     {
         var all = await Ask(grain => grain.Deployments());
-
-        // A change of groups alone names no service by which to hide it.
-        var named = all.RemoveAll(one => one.Actions.IsEmpty && one.Principal != request.Principal && _access.HidesAny(request.Principal));
-        return _access.Filter(request.Principal, visible with { Deployments = named }).Deployments;
+        return _access.Filter(request.Principal, visible with { Deployments = all }).Deployments;
     }
 
     /// <summary>Builds a change from the current state and submits it. The scheduler checks the ACLs of each service in it.</summary>

@@ -61,7 +61,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
         {
             var tree = !jobs.IsAlone && GroupUpdate.IsGroup(body) ? new GroupTree(await _scheduler.Read()) : null;
             var change = jobs.IsAlone ? new()
-                : tree is not null ? GroupUpdate.Put(tree, ServiceIds.Root, body, kind, await ReportedVersions.OfGroup(request, body, tree))
+                : tree is not null ? GroupUpdate.Put(tree, ServiceIds.Root, body, kind)
                 : await new AppRoutes(request).ReadChange(body, null, partial: false, isPod: null);
             groupChanges = tree is null ? [] : [.. DeploymentWriter.GroupChanges(tree, change.PutGroups)];
             before = await _scheduler.ReadSome(change.Edits.Select(edit => edit.Id));

@@ -75,7 +75,7 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
     [InlineData("a", "PUT apps/old-a/x", "APP"), InlineData("b", "PUT apps/old-b/x?partialUpdate=false", "APP")]
     [InlineData("c", "POST services", "{'app':APP}"), InlineData("d", "PUT groups/old-d", "{'apps':[APP]}")]
     [InlineData("e", "POST services", "{'groups':[{'id':'old-e','apps':[APP]}]}")]
-    public async Task An_earlier_version_that_is_sent_back_has_its_own_hidden_fields(string name, string route, string body)
+    public async Task An_old_answer_neither_reverts_nor_mixes_hidden_fields(string name, string route, string body)
     {
         var path = $"apps/old-{name}/x";
         var created = await _api.Expect(201, $"PUT {path}", "{'cmd':'cat f','instances':0,'files':[{'path':'f','content':'1'}]}");
@@ -83,11 +83,12 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         var first = (await _api.Get(path))["app"]!;
         await _api.Deploy($"PUT {path}", "{'cmd':'cat g','files':[{'path':'g','content':'2'}],'priority':-3}");
 
-        await _api.Deploy(route, body.Replace("APP", first.ToJsonString(), StringComparison.Ordinal));
+        var refusal = await _api.Expect(409, route, body.Replace("APP", first.ToJsonString(), StringComparison.Ordinal));
 
-        var latest = (await _api.Get($"{path}/versions"))["versions"]![0];
-        var app = await _api.Get($"{path}/versions/{latest}?allFields=true");
-        Assert.Equal(("cat f", "f", -3), ((string?)app["cmd"], (string?)app["files"]![0]!["path"], (int?)app["priority"]));
+        Assert.Contains("leaves out files, in which", refusal.ToJsonString(), StringComparison.Ordinal);
+        await _api.Deploy($"PUT {path}", (await _api.Get($"{path}/versions/{first["version"]}?allFields=true")).ToJsonString());
+        var app = await _api.Get($"services/old-{name}/x");
+        Assert.Equal(("cat f", "f"), ((string?)app["cmd"], (string?)app["files"]![0]!["path"]));
         await _api.Expect(200, $"DELETE groups/old-{name}");
     }
 
@@ -121,9 +122,9 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         var answer = (await _api.Get(path))["app"]!.ToJsonString();
         await _api.Deploy($"PUT {path}", "{'files':[{'path':'f','content':'1'}]}");
 
-        var refusal = await _api.Expect(409, route, body.Replace("APP", answer, StringComparison.Ordinal));
+        await _api.Expect(200, route, body.Replace("APP", answer, StringComparison.Ordinal));
 
-        Assert.Contains("has got files since", refusal.ToJsonString(), StringComparison.Ordinal);
+        Assert.Single((await _api.Get($"services/raced-{name}/x"))["files"]!.AsArray());
         Assert.Single((await _api.Get($"apps?id=raced-{name}&label=MESOS_HIDDEN_FIELDS"))["apps"]!.AsArray());
         await _api.Expect(200, $"DELETE groups/raced-{name}");
     }
@@ -138,7 +139,7 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
         var answer = (await _api.Get("apps/twins/a"))["app"]!;
         answer["id"] = "/twins/b";
 
-        var refusal = await _api.Expect(422, "PUT apps/twins/b", answer.ToJsonString());
+        var refusal = await _api.Expect(409, "PUT apps/twins/b", answer.ToJsonString());
 
         Assert.Contains("leaves out files, priority", refusal.ToJsonString(), StringComparison.Ordinal);
         await _api.Expect(200, "DELETE groups/twins");

@@ -74,6 +74,8 @@ public sealed class TeamTests(TeamFixture fixture) : IClassFixture<TeamFixture>,
         Assert.Contains(own, listed, StringComparison.Ordinal);
         Assert.DoesNotContain(former, listed, StringComparison.Ordinal);
         await ads.Expect(404, $"GET deployments/{former}");
+        await ads.Ends(own);
+        await ads.Deploy("DELETE apps/reused");
     }
 
     [Fact]

@@ -9,7 +9,6 @@ internal sealed class GroupUpdate
     private readonly GroupTree _tree;
     private readonly GroupWrite _kind;
     private readonly Dictionary<string, ServiceDefinition> _stored;
-    private readonly Dictionary<string, ServiceDefinition> _reported;
     private readonly Dictionary<string, ServiceEdit> _edits = [];
     private readonly Dictionary<string, ServiceGroup> _groups = [];
     private readonly List<ServiceStatus> _replacedApps = [];
@@ -20,9 +19,8 @@ internal sealed class GroupUpdate
     /// <summary>By group: its version when the document was read, if the document says so.</summary>
     private readonly Dictionary<string, DateTimeOffset> _readAt = [];
 
-    private GroupUpdate(GroupTree tree, GroupWrite kind, Dictionary<string, ServiceDefinition> reported)
+    private GroupUpdate(GroupTree tree, GroupWrite kind)
     {
-        _reported = reported;
         _tree = tree;
         _stored = tree.View.Services.ToDictionary(app => app.Definition.Id, app => app.Definition);
         _kind = kind;
@@ -37,12 +35,10 @@ internal sealed class GroupUpdate
             ? url
             : ServiceIds.Resolve(id, url);
 
-    /// <summary><paramref name="reported"/> has the versions that the document's apps were read from, by ID.</summary>
-    public static ServiceChange Put(
-        GroupTree tree, string url, JsonNode? body, GroupWrite kind, Dictionary<string, ServiceDefinition>? reported = null)
+    public static ServiceChange Put(GroupTree tree, string url, JsonNode? body, GroupWrite kind)
     {
         var errors = new FieldErrors();
-        var update = new GroupUpdate(tree, kind, reported ?? []);
+        var update = new GroupUpdate(tree, kind);
         var id = IdOf(body, url);
         var group = new JsonFields(body?.DeepClone(), "", errors);
         group.Check(group.Text("id") is null || id == url || ServiceIds.IsBelow(id, url), "id", $"must be '{url}' or below it");
@@ -114,11 +110,9 @@ internal sealed class GroupUpdate
 
         var id = ServiceIds.Resolve(name, group);
         var stored = _stored.GetValueOrDefault(id);
-        var reported = _reported.GetValueOrDefault(id) ?? stored;
-        HiddenFieldsLabel.Validate(app, reported);
-        var basis = reported?.WithLiveSettingsOf(stored!);
+        HiddenFieldsLabel.Validate(app, stored);
         var keepsHidden = _kind == GroupWrite.Marathon || AppUpdate.IsMarathonsReport(app);
-        if (keepsHidden && !AppUpdate.IsFullReport(app)) app.AddMissing(AppUpdate.HiddenFields(basis));
+        if (keepsHidden && !AppUpdate.IsFullReport(app)) app.AddMissing(AppUpdate.HiddenFields(stored));
     }
 
     private void ReadVersion(JsonFields group, string id)

@@ -277,6 +277,7 @@ public sealed class RunStorageTests
         _world.Put("second", Large);
         Assert.Equal("first second small", Jobs);
 
+        _world.Put("failed", "'role': 'bob'", "bob");
         _world.FailOver();
         var expired = _world.Cluster.Machine.Jobs.Expired.Read(null);
         Assert.Equal([("large", false), ("failed", true)], expired.Select(job => (job.Id, job.HadResults)));
@@ -345,6 +346,19 @@ public sealed class RunStorageTests
         Assert.Equal(TaskState.Running, _world.Cluster.All(ServiceRecords.Copy).Values.Single().Task.State);
 
         void Deploy(int version) => Assert.Null(_world.Deploy("web", $"'labels': {{'v': '{version}'}}, {Large}").Refusal);
+    }
+
+    [Fact]
+    public void Small_versions_are_not_lost_for_an_excess_that_they_could_not_end()
+    {
+        for (var version = 1; version <= 5; version++) _world.Deploy("small", $"'labels': {{'v': '{version}'}}");
+        _world.Deploy("other");
+        Age();
+        LeaveRoom(-10_000_000, SharedPool.ServiceBytes);
+
+        Assert.Null(_world.Deploy("other", "'mem': 64").Refusal);
+
+        Assert.Equal(5, _world.Cluster.Machine.State.Services.Services["/small"].Versions.Length);
     }
 
     private void Age() => _world.Pass(EndedWorkCollector.MinAge.TotalSeconds + 1);
