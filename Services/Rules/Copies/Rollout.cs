@@ -188,7 +188,10 @@ internal sealed class Rollout(ServiceState service, ServiceDefinition target, Ag
         needRoom = _planned.Exists(copy => copy.IsStopping) ? [] : needRoom;
         if (needRoom is [var first, ..] && count <= 0)
         {
-            result.HoldReason = $"copy {first.Number} keeps running, because no agent has offered room for its replacement";
+            var cause = VolumeGrowth.DescribeNeed(first, target) is { } need
+                ? $"{first.Task.Host} has not offered room for its replacement, which needs another {need}"
+                : "no agent has offered room for its replacement";
+            result.HoldReason = $"copy {first.Number} keeps running, because {cause}";
         }
 
         if (count > 0 || needRoom.Count > 0)

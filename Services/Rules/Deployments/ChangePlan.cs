@@ -155,7 +155,8 @@ internal sealed class ChangePlan
     private ServiceResult? Refusal(string? orderError) =>
         Change.ExpectedVersion is { } expected && expected != _table.Draft.Version
             ? Refusals.Of(ServiceRefusal.Stale, "The services have changed meanwhile. Try again.")
-            : Change.Edits.Zip(Edits, (edit, planned) => Conflict(edit, planned) ?? Validate(planned)).FirstOrDefault(no => no is not null)
+            : Change.Edits.Zip(Edits, (edit, planned) => Conflict(edit, planned) ?? Validate(planned) ?? ValidateSizes(edit, planned))
+                .FirstOrDefault(no => no is not null)
                 ?? (orderError is not null ? Refusals.Invalid("/dependencies", orderError)
                     : Locks.IsEmpty || Change.Force || Change is { DryRun: true, HeedsLocks: false } ? null
                     : Refusals.Locked(Locks.Select(deployment => deployment.Record.Id)));
@@ -168,6 +169,8 @@ internal sealed class ChangePlan
             Refusals.Of(ServiceRefusal.Stale, $"Service '{edit.Id}' has changed meanwhile. Try again."),
         _ => null,
     };
+
+    private static string VolumesPath(ServiceDefinition service) => service.IsPod ? "/volumes" : "/container/volumes";
 
     private ServiceResult? Validate(PlannedEdit edit) => edit switch
     {
@@ -182,14 +185,24 @@ internal sealed class ChangePlan
             Refusals.Invalid("/rollout/canaries", $"{edit.Id} has no room for canaries, because it has volumes or runs on every agent."),
         { Before: { } before } when !DefinitionComparer.HasSameVolumes(before, edit.After) =>
             Refusals.Invalid(
-                edit.After.IsPod ? "/volumes" : "/container/volumes",
-                $"The persistent volumes of {edit.Id} cannot be changed. Make a new service."),
+                VolumesPath(edit.After),
+                $"The persistent volumes of {edit.Id} cannot be changed, except to a larger size. Make a new service."),
         { Before: { Volumes.IsEmpty: false } before } when before.Task.Role != edit.After.Task.Role =>
             Refusals.Invalid("/role", $"The role of {edit.Id} cannot be changed, because its volumes belong to '{before.Task.Role}'."),
         _ when edit.After.Task.Ports.Any(port => port.Port == 0) =>
             Refusals.Invalid("/portDefinitions", $"All service ports from {FirstPort} to {LastPort} are taken. Name one for {edit.Id}."),
         _ => DrainPolicy.Validate(edit.After) is { } error ? Refusals.Invalid("/labels", error) : null,
     };
+
+    /// <summary>A definition that names a stored version, and has that version's volumes, goes back to it.</summary>
+    private ServiceResult? ValidateSizes(ServiceEdit edit, PlannedEdit planned)
+    {
+        if (planned is not { Before: not null, After: { } after }) return null;
+
+        var service = _table.Services[edit.Id];
+        var goesBack = Reverts is not null || service.Find(edit.Definition!.Version)?.Volumes.SequenceEqual(after.Volumes) == true;
+        return VolumeGrowth.Validate(service, after, goesBack) is { } error ? Refusals.Invalid(VolumesPath(after), error) : null;
+    }
 
     /// <summary>Until a pruned service has gone, a new one of its name takes over its copies, and with them their data.</summary>
     private bool WouldMisuseKeptVolumes(string id, ServiceDefinition after)

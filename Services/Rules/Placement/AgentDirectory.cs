@@ -78,6 +78,8 @@ internal sealed class AgentDirectory
     /// <summary>True if what the copy frees is enough for its replacement, and would be offered again.</summary>
     public bool CanRestartInPlace(CopyState copy, ServiceDefinition target)
     {
+        if (VolumeGrowth.IsNeeded(copy, target)) return false;
+
         var task = target.Task;
         return _facts.OverQuota is { } over && !_facts.Deactivated.Contains(copy.Task.AgentId) && task.Role == copy.Task.Role
             && (copy.HasVolumes || copy.Resources.Unreserved.Cpus == 0

@@ -44,6 +44,17 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
         Rank = QueueRank.Of(demand.Service)
     };
 
+    private static WorkNeeds NeedsOfReturn(LaunchDemand demand, CopyState copy, bool mayCreateVolumes) =>
+        WorkNeeds.OfReturningCopy(demand.Definition, copy.Task.InstanceId, mayCreateVolumes) with { GrowsVolumes = true };
+
+    /// <summary>An agent that Mesos still runs takes no operations.</summary>
+    private static bool HasRoomToGrow(LaunchDemand demand, OfferPool pool, CopyState copy)
+    {
+        var needs = NeedsOfReturn(demand, copy, mayCreateVolumes: false);
+        var room = Room.In(copy.Resources + pool.LeftFor(QueueRank.Of(demand.Service)), needs);
+        return !pool.Offer.IsOfMesosAgent && !FitRule.CheckRoom(needs.Task, room).Any();
+    }
+
     private static List<int> FindVacantNumbers(LaunchDemand demand, string agentId, List<CopyState> owners)
     {
         if (!demand.Definition.EveryAgent)
@@ -78,6 +89,11 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
         if (!isAllowed)
         {
             return false;
+        }
+
+        if (predecessor is not null && VolumeGrowth.IsNeeded(predecessor, demand.Definition))
+        {
+            return HasRoomToGrow(demand, pool, predecessor);
         }
 
         var freed = predecessor?.FreedFor(task) ?? Resources.Empty;
@@ -191,7 +207,7 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
     private LaunchAttempt TryReturn(LaunchDemand demand, OfferPool pool, CopyState former)
     {
         var instance = former.Task.InstanceId;
-        var needs = WorkNeeds.OfReturningCopy(demand.Definition, instance, former.HasNeverRun && !pool.Offer.IsOfMesosAgent);
+        var needs = NeedsOfReturn(demand, former, former.HasNeverRun && !pool.Offer.IsOfMesosAgent);
         if (FindObjection(demand, pool, needs) is { } objection)
         {
             return new LaunchAttempt.Refused(objection.Mismatch);
@@ -205,7 +221,16 @@ internal sealed class CopyPlacer(ServiceTable table, AgentDirectory agents, Reco
             return new LaunchAttempt.Refused(shortage.Mismatch);
         }
 
+        VolumeGrowth.Grow(room.Additions, pool);
         var placement = VolumeMatcher.Reserve(demand.Definition, instance, pool, room, principal, table.PortsTakenOn(pool.Offer.Hostname));
+        if (room.Additions.Count > 0)
+        {
+            // The copy's room stays out of the offer. No other version may try it now, because it would miss the resized volumes.
+            VolumeMatcher.WithholdRoom(former, pool);
+            pool.Withheld.Remove(instance);
+            return new LaunchAttempt.Refused(OfferMismatch.NoCorrespondingReservationFound);
+        }
+
         return new LaunchAttempt.Launched(launcher.Launch(demand, pool, placement, instance, former.Number, former));
     }
 }

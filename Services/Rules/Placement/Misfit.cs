@@ -131,6 +131,13 @@ internal abstract record Misfit(OfferMismatch Mismatch)
         }
     }
 
+    /// <summary>The disk of an existing volume lacks space for its new size. The amount is in thousandths of a MB.</summary>
+    public sealed record CannotGrow(PersistentVolume Volume, long Lack) : Misfit(OfferMismatch.InsufficientDisk)
+    {
+        public override MisfitText Describe() => MisfitText.Has(
+            "resource", "disk", $"less than {ScalarText.Format(Lack)} MB of disk to grow the volume '{Volume.ContainerPath}'");
+    }
+
     /// <summary>A volume that may hold data is not there, and no new one may take its place.</summary>
     public sealed record NoVolume(string Id) : Misfit(OfferMismatch.NoCorrespondingReservationFound)
     {

@@ -7,6 +7,7 @@ internal sealed class Room(Resources own, Resources free)
 {
     private readonly List<Resource> _disks = [];
     private readonly List<Misfit> _missingVolumes = [];
+    private readonly List<VolumeAddition> _additions = [];
     private Resources _own = own;
 
     /// <summary>What the copy already holds. The task takes this first.</summary>
@@ -20,6 +21,9 @@ internal sealed class Room(Resources own, Resources free)
     public IReadOnlyList<Resource> Disks => _disks;
 
     public IReadOnlyList<Misfit> MissingVolumes => _missingVolumes;
+
+    /// <summary>The existing volumes that must grow before the task starts.</summary>
+    public IReadOnlyList<VolumeAddition> Additions => _additions;
 
     /// <summary>What new volumes have taken from the disk that the sandbox needs too, in thousandths of a MB.</summary>
     public long NewRootDisk => _disks.Where(disk => disk.Disk is null).Sum(disk => disk.Milli);
@@ -70,6 +74,7 @@ internal sealed class Room(Resources own, Resources free)
             if (_own.List.FirstOrDefault(entry => entry.Disk?.Persistence?.Id == id) is { } existing)
             {
                 TakeOwn(existing);
+                if (needs.GrowsVolumes) SetAsideGrowth(existing, volume);
                 return;
             }
 
@@ -93,6 +98,27 @@ internal sealed class Room(Resources own, Resources free)
         {
             _missingVolumes.Add(WhyNoDisk(volume, needs));
         }
+    }
+
+    /// <summary>A volume can only take space of its own disk and reservation, or unreserved space that gets that reservation.</summary>
+    private void SetAsideGrowth(Resource existing, PersistentVolume volume)
+    {
+        var lack = TaskAmounts.Milli(volume.Size) - existing.Milli;
+        if (lack <= 0) return;
+
+        var wanted = Resources.Of(existing.WithoutVolume().WithMilli(lack));
+        var reused = _own.Intersect(wanted);
+        var rest = wanted - reused;
+        var added = VolumeMatcher.ReservedFor(existing) is null ? rest : rest.Select(entry => entry.Unreserve());
+        if (!Free.Contains(added))
+        {
+            _missingVolumes.Add(new Misfit.CannotGrow(volume, lack));
+            return;
+        }
+
+        _own -= reused;
+        Free -= added;
+        _additions.Add(new(existing, reused + added));
     }
 
     private void TakeOwn(Resource disk)

@@ -39,7 +39,8 @@ internal sealed class WaitingWork
         foreach (var copy in service.Reserved)
         {
             var hasNeverRun = service.NeverRun.Contains(copy.InstanceId);
-            work._returning.TryAdd(copy.AgentId, WorkNeeds.OfReturningCopy(definition, copy.InstanceId, hasNeverRun));
+            var needs = WorkNeeds.OfReturningCopy(definition, copy.InstanceId, hasNeverRun);
+            work._returning.TryAdd(copy.AgentId, needs with { GrowsVolumes = true });
         }
 
         if (definition.EveryAgent)

@@ -17,6 +17,9 @@ internal sealed record WorkNeeds(TaskTemplate Task, Peers Peers)
     /// <summary>A volume that the agent lacks may be created. That is safe only for a copy that has never run.</summary>
     public bool MayCreateVolumes { get; init; } = true;
 
+    /// <summary>An existing volume that is smaller than its definition says needs the disk for the rest.</summary>
+    public bool GrowsVolumes { get; init; }
+
     /// <summary>The copy runs on every agent, or has its data on one.</summary>
     public bool BelongsToAgent { get; init; }
 

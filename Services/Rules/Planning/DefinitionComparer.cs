@@ -13,10 +13,10 @@ internal static class DefinitionComparer
     public static bool HasSameScale(ServiceDefinition left, ServiceDefinition right) =>
         left.Instances == right.Instances && AreEqual(left.Live, right.Live);
 
-    /// <summary>A definition that was rebuilt from an agent knows only where its volumes are mounted.</summary>
+    /// <summary>Leaves the sizes out. A definition that was rebuilt from an agent knows only where its volumes are mounted.</summary>
     public static bool HasSameVolumes(ServiceDefinition left, ServiceDefinition right) => left.IsRecovered || right.IsRecovered
         ? left.Volumes.Select(volume => volume.ContainerPath).SequenceEqual(right.Volumes.Select(volume => volume.ContainerPath))
-        : left.Volumes.SequenceEqual(right.Volumes);
+        : left.Volumes.Select(WithoutSize).SequenceEqual(right.Volumes.Select(WithoutSize));
 
     public static bool HasSameConfig(Jobs.JobDefinition left, Jobs.JobDefinition right) =>
         AreEqual(left, right with { Version = left.Version, Principal = left.Principal });
@@ -33,6 +33,8 @@ internal static class DefinitionComparer
         _ => left.GetType().GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .All(property => !property.CanWrite || AreEqual(property.GetValue(left), property.GetValue(right))),
     };
+
+    private static PersistentVolume WithoutSize(PersistentVolume volume) => volume with { Size = 0 };
 
     private static ServiceDefinition Config(ServiceDefinition service) => service with
     {

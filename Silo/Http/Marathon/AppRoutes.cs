@@ -67,9 +67,13 @@ internal sealed class AppRoutes(MarathonRequest request)
             var isMixed = stored is not null && !PodReader.IsPod(update) && AppUpdate.MixesVersions(stored, given);
             given.Check(!isMixed, "version", "must be given alone to go back to it: make the other changes afterwards");
             var version = given.Names.Except(["id"]).SequenceEqual(["version"]) ? given.Text("version") : null;
-            var whole = version is not null ? await SettingsOf(id, version, stored) : Complete(update, given, stored);
+            var target = version is null ? null : await new SchedulerClient(request, isPod).Version(id, version);
+            var whole = target is not null ? SettingsOf(target, stored) : Complete(update, given, stored);
             var fields = new JsonFields(whole.With(("id", id)), path, errors);
-            edits[id] = AppUpdate.Edit(stored, AppReader.ReadAppOrPod(fields, isPod ?? PodReader.IsPod(whole)));
+            var app = AppReader.ReadAppOrPod(fields, isPod ?? PodReader.IsPod(whole));
+
+            // The version tells the scheduler that this is a rollback, which may name smaller volumes.
+            edits[id] = AppUpdate.Edit(stored, app with { Version = target?.Version ?? default });
             size.Add(edits[id].Definition!);
             fields.RefuseUnknown();
         }
@@ -77,11 +81,8 @@ internal sealed class AppRoutes(MarathonRequest request)
         errors.ThrowIfAny();
         return new ServiceChange { Edits = [.. edits.Values] };
 
-        async Task<JsonObject> SettingsOf(string id, string version, ServiceDefinition? stored)
-        {
-            var target = await new SchedulerClient(request, isPod).Version(id, version);
-            return AppWriter.WriteSettings(target.WithLiveSettingsOf(stored ?? target));
-        }
+        static JsonObject SettingsOf(ServiceDefinition target, ServiceDefinition? stored) =>
+            AppWriter.WriteSettings(target.WithLiveSettingsOf(stored ?? target));
 
         JsonObject Complete(JsonObject update, JsonFields given, ServiceDefinition? stored)
         {

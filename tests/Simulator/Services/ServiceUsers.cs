@@ -113,6 +113,9 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
 
     private static int Count(string id, Random random) => id is Web or Database ? random.Next(1, id == Web ? 6 : 4) : 1;
 
+    private static ServiceDefinition WithLargerVolumes(ServiceDefinition service) =>
+        service with { Volumes = [.. service.Volumes.Select(volume => volume with { Size = volume.Size + 1 })] };
+
     private void Ask(Action<ServicesActivation, Turn> request)
     {
         if (services.Scheduler is { } scheduler)
@@ -169,6 +172,7 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
             6 => current with { Task = task, Instances = Count(id, random) },
             _ => current with { Task = task },
         };
+        if (id == Database && next?.Task == task && _releases % 2 == 0) next = WithLargerVolumes(next);
         if (id == Web && next?.Task == task) next = RouteChecks.WithRoute(next, _releases);
         return new() { Id = id, Definition = next, ExpectedVersion = status.Definition.Version };
     }

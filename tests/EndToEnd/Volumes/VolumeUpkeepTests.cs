@@ -1,0 +1,73 @@
+using MesosOrleans.Tests.Support;
+using Xunit;
+using static MesosOrleans.Tests.EndToEnd.Volumes.VolumeCluster;
+
+namespace MesosOrleans.Tests.EndToEnd.Volumes;
+
+/// <summary>What a member does with a service's volumes between their creation and their end.</summary>
+public sealed class VolumeUpkeepTests : IClassFixture<VolumeCluster>
+{
+    private const string Idle = "exec sleep 100000", Owner = "user: daemon, role: shop,";
+
+    private readonly VolumeCluster _cluster;
+
+    public VolumeUpkeepTests(VolumeCluster cluster)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "tasks of other users need root");
+        _cluster = cluster;
+    }
+
+    private Operator Mesos => _cluster.Mesos;
+
+    [Fact]
+    public async Task An_apps_volume_grows_with_its_data_and_keeps_its_size_in_a_rollback()
+    {
+        var small = Service("grower", $"echo started >> data/starts; {Idle}", Owner);
+        await _cluster.Ada("service run -", small);
+        var first = await _cluster.Copy("grower");
+        var version = (await Mesos.Json("service status grower", "ada"))["version"];
+
+        await _cluster.Ada("service run -", small.Replace("size: 64", "size: 96", StringComparison.Ordinal));
+        Assert.Equal(["96"], await SizesOf("/grower"));
+        await Mesos.Refused("cannot shrink from 96 to 64 MB", "service run -", "ada", small);
+        await _cluster.Ada($"service rollback grower --to={version}");
+
+        Assert.Equal(["96"], await SizesOf("/grower"));
+        await Eventually.Holds("each copy has written", () => File.ReadAllLines($"{first.Directory}/starts").Length == 3);
+        await _cluster.Ada("service stop grower --destroy_volumes");
+    }
+
+    [Fact]
+    public async Task The_volumes_of_a_group_and_a_pod_grow()
+    {
+        await _cluster.Ada("service run -", Project(8));
+        var before = await Mesos.Tasks("farm/web", "ada");
+
+        await _cluster.Ada("service run -", Project(24));
+
+        Assert.Equal(["24"], await SizesOf("/farm/files.volume"));
+        Assert.Equal(["24"], await SizesOf("/farm/pod"));
+        Assert.Equal(before, await Mesos.Tasks("farm/web", "ada"));
+        await _cluster.Ada("service stop farm --group --destroy_volumes");
+
+        static string Project(int size) => $$"""
+            id: farm
+            volumes: [{id: files, size: {{size}} }]
+            apps: [{id: web, cpus: 0.1, mem: 32, cmd: {{Idle}}, mounts: [{volume: files, path: files}] }]
+            pods:
+              - id: pod
+                volumes: [{name: data, persistent: {size: {{size}} } }]
+                containers:
+                  - name: main
+                    exec: {command: {shell: {{Idle}} } }
+                    resources: {cpus: 0.1, mem: 32}
+                    volumeMounts: [{name: data, mountPath: data}]
+            """;
+    }
+
+    private async Task<string[]> SizesOf(string service)
+    {
+        var rows = (await Mesos.Json("volumes", "ada")).AsArray().Where(row => (string?)row!["service_id"] == service);
+        return [.. rows.Select(row => $"{(double)row!["resource"]!["scalar"]!["value"]!}")];
+    }
+}
