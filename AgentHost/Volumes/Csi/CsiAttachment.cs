@@ -99,10 +99,14 @@ internal sealed partial class CsiAttachment(
         var user = ContainerUserClient.Account(spec.User);
         var order = new CsiOrder(volume.Source!.Csi!.StaticProvisioning!, Reveal);
         var wanted = ClaimOf(spec, volume);
-        var use = uses.Join(await mounter.Plan(wanted, (spec.Parent ?? spec.Id).Value, cancel));
+        var use = uses.Join(await mounter.Plan(wanted, order, (spec.Parent ?? spec.Id).Value, cancel));
         var claim = use.Record.Claim;
         if (claim.Access != wanted.Access || (wanted.Writes && !claim.Writes))
             throw new VolumeException("another task of the group has it with another access mode, or only for reading; give both the same");
+
+        // The tasks of a group share one publication, which keeps the options of the first.
+        if (use.Record.WholeDigest is { } digest && digest != order.WholeDigest(claim.Id))
+            throw new VolumeException("another task of the group has it with another context, secret or mount option; give both the same");
 
         await claims.Take(claim, cancel);
         await mounter.Mount(use, order, _stop.Token).WaitAsync(cancel);

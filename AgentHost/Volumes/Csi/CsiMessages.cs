@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using MesosOrleans.Protocol;
 using MesosOrleans.Wire;
 
@@ -11,6 +12,12 @@ internal sealed class CsiOrder(CsiProvisioning volume, Func<SecretReference, str
     public CsiContextEntry[] StageSecrets { get; } = Reveal(volume.NodeStageSecrets, reveal);
 
     public CsiContextEntry[] PublishSecrets { get; } = Reveal(volume.NodePublishSecrets, reveal);
+
+    /// <summary>Stands for all that the plugin is told when it stages the volume. The salt keeps equal secrets from showing.</summary>
+    public string StageDigest(Guid salt) => Digest(salt, []);
+
+    /// <summary>As <see cref="StageDigest"/>, for the staging and the publication.</summary>
+    public string WholeDigest(Guid salt) => Digest(salt, PublishSecrets);
 
     /// <summary>Plugins often quote their whole mount command in an error.</summary>
     public string Redact(string error)
@@ -37,6 +44,21 @@ internal sealed class CsiOrder(CsiProvisioning volume, Func<SecretReference, str
 
     private static CsiContextEntry[] Reveal(IEnumerable<CsiSecret> secrets, Func<SecretReference, string> reveal) =>
         [.. secrets.Select(secret => new CsiContextEntry(secret.Key, reveal(secret.Value.Reference!)))];
+
+    /// <summary>Leaves the access mode out, because the claims decide which modes go together.</summary>
+    private string Digest(Guid salt, CsiContextEntry[] publishSecrets)
+    {
+        using var writer = new ProtobufWriter(Dialect.V1);
+        var mount = volume.VolumeCapability.Mount!;
+        writer.String(1, mount.FsType ?? "");
+        foreach (var flag in mount.MountFlags) writer.String(2, flag);
+        CsiMessages.WriteMap(writer, 3, Sorted(volume.VolumeContext));
+        CsiMessages.WriteMap(writer, 4, Sorted(StageSecrets));
+        CsiMessages.WriteMap(writer, 5, Sorted(publishSecrets));
+        return Convert.ToHexStringLower(HMACSHA256.HashData(salt.ToByteArray(), writer.Written.ToArray()));
+
+        static IEnumerable<CsiContextEntry> Sorted(IEnumerable<CsiContextEntry> map) => map.OrderBy(one => one.Key, StringComparer.Ordinal);
+    }
 }
 
 /// <summary>Writes and reads the messages of CSI 1.x. The numbers are those of <c>csi.proto</c>.</summary>
@@ -85,6 +107,17 @@ internal static class CsiMessages
     /// <exception cref="MessageException">The answer is malformed.</exception>
     public static bool HasCapability(byte[] answer, int type) => Contains(new ProtobufReader(answer, Dialect.V1), type, depth: 2);
 
+    public static void WriteMap(ProtobufWriter writer, int number, IEnumerable<CsiContextEntry> entries)
+    {
+        foreach (var (key, value) in entries)
+        {
+            var entry = writer.Begin(number);
+            writer.String(1, key);
+            writer.String(2, value);
+            writer.End(entry);
+        }
+    }
+
     private static bool Contains(ProtobufReader reader, int type, int depth)
     {
         for (var number = reader.Next(); number != 0; number = reader.Next())
@@ -115,16 +148,5 @@ internal static class CsiMessages
         writer.Int32(1, (int)capability.AccessMode.Mode);
         writer.End(access);
         writer.End(whole);
-    }
-
-    private static void WriteMap(ProtobufWriter writer, int number, IEnumerable<CsiContextEntry> entries)
-    {
-        foreach (var (key, value) in entries)
-        {
-            var entry = writer.Begin(number);
-            writer.String(1, key);
-            writer.String(2, value);
-            writer.End(entry);
-        }
     }
 }

@@ -12,7 +12,7 @@ internal sealed record CsiSettings(IReadOnlyDictionary<string, CsiPluginClient> 
 internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiViews views, ClaimClient claims, TimeProvider time)
 {
     /// <summary>Asks the plugin first, so that one which is down or unfit leaves no claim behind.</summary>
-    public async Task<CsiRecord> Plan(CsiClaim claim, string owner, CancellationToken cancel)
+    public async Task<CsiRecord> Plan(CsiClaim claim, CsiOrder order, string owner, CancellationToken cancel)
     {
         var plugin = PluginOf(claim.Volume.Split('/')[0]);
         if (await plugin.Attaches(cancel))
@@ -25,7 +25,11 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(claim.Volume)), 0, 16);
         var folder = Path.Combine(plugin.Config.TargetRoot ?? settings.DefaultRoot, hash);
         var staging = await plugin.Stages(cancel) ? Path.Combine(folder, "staging") : null;
-        return new(claim, owner, settings.BootId, staging, Path.Combine(folder, $"target-{Guid.NewGuid():N}"));
+        return new(claim, owner, settings.BootId, staging, Path.Combine(folder, $"target-{Guid.NewGuid():N}"))
+        {
+            StageDigest = order.StageDigest(claim.Id),
+            WholeDigest = order.WholeDigest(claim.Id),
+        };
     }
 
     /// <summary>
@@ -41,6 +45,7 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
         {
             if (use.IsEnded) return;
 
+            RefuseOtherOptions(use, order);
             Advance(use, CsiStep.Stage);
             CreateFolder(record);
             if (record.Staging is { } staging)
@@ -117,6 +122,22 @@ internal sealed class CsiMounter(CsiSettings settings, CsiUseTable uses, CsiView
 
     private CsiPluginClient PluginOf(string name) => settings.Plugins.GetValueOrDefault(name)
         ?? throw new VolumeException($"the agent has no plugin '{name}'; add it to --csi_plugin_config_dir");
+
+    /// <summary>A volume has one staging on a machine, and a plugin answers OK to a second call without reading its options.</summary>
+    private void RefuseOtherOptions(CsiUse use, CsiOrder order)
+    {
+        if (use.Record.Staging is not { } staging) return;
+
+        var sharers = uses.Where(other => other != use && other.Record.Staging == staging && other.Record.Step != CsiStep.Claim);
+        foreach (var other in sharers.ConvertAll(one => one.Record))
+        {
+            if (other.StageDigest is null || other.StageDigest == order.StageDigest(other.Claim.Id) || IsVoid(other)) continue;
+
+            // The holder may be another team's.
+            throw new VolumeException("this machine has it mounted with another volumeContext, nodeStageSecret, fsType or mountFlags, "
+                + "and the plugin would ignore the new ones; stop all that use it here first, as by scaling a service to 0 and back");
+        }
+    }
 
     private void Advance(CsiUse use, CsiStep step)
     {

@@ -29,6 +29,12 @@ internal sealed record CsiRecord(CsiClaim Claim, string Owner, string BootId, st
 
     /// <summary>The containers that may have a view of the volume.</summary>
     public string[] Viewers { get; init; } = [];
+
+    /// <summary><see cref="CsiOrder.StageDigest"/> with the claim's ID as its salt. Null if the options are not known.</summary>
+    public string? StageDigest { get; init; }
+
+    /// <summary>The same for <see cref="CsiOrder.WholeDigest"/>.</summary>
+    public string? WholeDigest { get; init; }
 }
 
 /// <summary>Keeps a file for each use in <c>meta/csi</c>. The files outlive a reboot and the agent's ID, as the claims do.</summary>
