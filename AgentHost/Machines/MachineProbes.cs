@@ -1,13 +1,15 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Volumes.Csi;
 using MesosOrleans.Machines;
 
 namespace MesosOrleans.AgentHost.Machines;
 
-/// <summary>Runs the operator's probes and the built-in check of the work directory's disk.</summary>
+/// <summary>Runs the operator's probes and the built-in checks of the work directory's disk and the external volumes.</summary>
 internal sealed class MachineProbes(
-    TaskLauncherClient launcher, ProgramDirectory programs, string workDirectory, TimeSpan timeout, TimeProvider time)
+    TaskLauncherClient launcher, ProgramDirectory programs, string workDirectory, TimeSpan timeout, TimeProvider time,
+    CsiMountCheck? mounts = null)
 {
     private const int MaxMessageLength = 200, MaxOutputBytes = 4 * MaxMessageLength, Signalled = 128;
     private const string Disk = "disk";
@@ -17,11 +19,14 @@ internal sealed class MachineProbes(
 
     private readonly Dictionary<string, Task<(ObservationLevel, string)>> _running = [];
 
-    public async Task<ImmutableArray<Observation>> Run() =>
-    [
-        .. await Task.WhenAll(programs.Names().Select(name => Check($"probe:{name}", () => Probe(name)))
-            .Prepend(Check(Disk, () => Task.Run(CheckDisk)))),
-    ];
+    public async Task<ImmutableArray<Observation>> Run()
+    {
+        List<Task<Observation>> checks = [Check(Disk, () => Task.Run(CheckDisk))];
+        checks.AddRange(programs.Names().Select(name => Check($"probe:{name}", () => Probe(name))));
+        if (mounts is not null) checks.Add(mounts.Run());
+
+        return [.. await Task.WhenAll(checks)];
+    }
 
     public static bool IsDiskError(Observation seen) => seen is { Monitor: Disk, Level: ObservationLevel.Error };
 

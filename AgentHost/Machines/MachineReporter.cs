@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Detection;
 using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Volumes.Csi;
 using MesosOrleans.Flags;
 using MesosOrleans.Machines;
 using MesosOrleans.Sessions;
@@ -11,7 +12,7 @@ namespace MesosOrleans.AgentHost.Machines;
 /// <summary>Reports the machine's health and actions to the masters, and runs the action that they order in their answer.</summary>
 internal sealed partial class MachineReporter(
     FlagValues flags, string workDirectory, AgentService agent, EffectsService effects, SiloClock clock, TimeProvider time,
-    TaskLauncherClient launcher, ILogger<MachineReporter> log) : BackgroundService
+    TaskLauncherClient launcher, ILogger<MachineReporter> log, CsiMountCheck? mounts = null) : BackgroundService
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
@@ -25,7 +26,7 @@ internal sealed partial class MachineReporter(
     private readonly ActionRunner _actions = new(new(flags.Get(MachineFlags.ActionsDir)), Path.Combine(workDirectory, "actions"));
 
     private readonly MachineProbes _probes =
-        new(launcher, new(flags.Get(MachineFlags.ProbesDir)), workDirectory, flags.Get(MachineFlags.ProbeTimeout), time);
+        new(launcher, new(flags.Get(MachineFlags.ProbesDir)), workDirectory, flags.Get(MachineFlags.ProbeTimeout), time, mounts);
 
     private (Task<ImmutableArray<Observation>> Results, ActionStatus? After, long At)? _probing;
     private MachineReport? _report;

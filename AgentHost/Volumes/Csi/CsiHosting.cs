@@ -24,6 +24,7 @@ internal static class CsiHosting
             .AddSingleton(new CsiViews(workDirectory))
             .AddSingleton(ClaimClientOf)
             .AddSingleton<CsiMounter>()
+            .AddSingleton<CsiMountCheck>()
             .AddSingleton<IContainerAttachment, CsiAttachment>()
             .AddHostedService<ClaimKeeper>();
         return plan with { Allowance = plan.Allowance with { CsiPlugins = [.. plugins.Keys] } };

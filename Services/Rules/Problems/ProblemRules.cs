@@ -14,7 +14,7 @@ internal static class ProblemRules
     public static Problem[] Of(ProblemFacts facts) =>
     [
         .. new WorkProblems(facts).All().Concat(OfMachines(facts)).Concat(OfAgents(facts)).Concat(OfMasters(facts))
-            .Concat(ClockProblems.Of(facts)).Concat(UnnamedUserProblems.Of(facts)).Concat(UpgradeProblems.Of(facts))
+            .Concat(OfMounts(facts)).Concat(ClockProblems.Of(facts)).Concat(UnnamedUserProblems.Of(facts)).Concat(UpgradeProblems.Of(facts))
             .Concat(ExpiredJobProblems.Of(facts))
             .OrderBy(one => Array.IndexOf(Problem.Kinds, one.Kind)),
     ];
@@ -58,6 +58,15 @@ internal static class ProblemRules
                 $"no work starts on {string.Join(", ", drained.Take(5))}", $"mesos undrain {Quote(first)}");
         }
     }
+
+    private static IEnumerable<Problem> OfMounts(ProblemFacts facts) =>
+        from machine in facts.Machines.Machines
+        from seen in machine.Observations
+        where seen is { Monitor: AgentConditions.MountsMonitor, Level: ObservationLevel.Warning }
+        select new Problem(
+            Problem.MachineSick, machine.Name, $"an external volume on {machine.Name} has a dead mount",
+            $"{seen.Message}. Repair the storage or its plugin, and restart the tasks that have the volume",
+            $"mesos volumes claims --agent={Quote(machine.Name)}");
 
     private static string? Blockers(ProblemFacts facts, MachineView machine)
     {

@@ -3,6 +3,9 @@ namespace MesosOrleans.Machines;
 /// <summary>The words with which the CLI and the web UI say what is unusual about an agent.</summary>
 internal static class AgentConditions
 {
+    /// <summary>The agent's check that warns of dead mounts of external volumes, and names them.</summary>
+    public const string MountsMonitor = "external volumes";
+
     public static string Word(this MachineState state) => state.ToString().ToLowerInvariant();
 
     /// <summary>A machine stays sick while it is drained or repaired, though its state then says something else.</summary>

@@ -1,4 +1,6 @@
 using System.Text;
+using MesosOrleans.Protocol;
+using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.ExternalVolumes;
@@ -39,6 +41,36 @@ public sealed class CsiChangeTests
             var answer = await api.Until("apps/web", one => (string?)one["app"]!["lastTaskFailure"]?["version"] == version);
             Assert.Contains("mounted with another volumeContext, nodeStageSecret", (string?)answer["app"]!["lastTaskFailure"]!["message"]);
         }
+    }
+
+    /// <summary>A FUSE mount whose device nobody reads hangs, and it fails with ENOTCONN once the device is closed.</summary>
+    [Fact]
+    public async Task A_mount_that_hangs_or_fails_is_a_problem_until_it_works_again()
+    {
+        Assert.SkipUnless(File.Exists("/dev/fuse"), "needs FUSE");
+        await using var scene = await CsiCluster.Start(agents: 0);
+        scene.ImageFlags = ["--probe_interval=1secs"];
+        await scene.AddMachine(0);
+        await CsiCluster.Run(await scene.Subscribe(), 0, CsiCluster.TaskOf("reader", "exec sleep 600"), TaskState.Running);
+        var target = scene.Storage.Published.Keys.Single();
+        await StatusSays("No problems");
+
+        const string Mount = "exec 3<> /dev/fuse; mount --make-private \"$1\"; "
+            + "mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0 dead \"$1\"; exec sleep 600";
+        await using (var daemon = TestShell.Start(Mount, target))
+        {
+            await StatusSays("fake/db: it does not answer");
+            await daemon.Kill9();
+        }
+
+        await StatusSays("fake/db: Transport endpoint is not connected");
+        Assert.Contains("an external volume on m0 has a dead mount", (await scene.Mesos("status")).Printed);
+
+        await FakeCsiPlugin.Run("umount", "-l", target);
+        await StatusSays("No problems");
+
+        Task StatusSays(string text) => Eventually.Holds(
+            $"the status says '{text}'", async () => (await scene.Mesos("status")).Printed.Contains(text, StringComparison.Ordinal));
     }
 
     private static string AppOf(string context, string command = "sleep 600") => $$"""

@@ -23,6 +23,16 @@ public sealed class ProblemRulesTests
         Assert.Equal(DeploymentState.Succeeded, _world.Deploy(ServiceWorld.App("v2", 5)).State);
     }
 
+    [Fact]
+    public void A_dead_mount_is_a_problem_whose_volume_a_member_does_not_learn()
+    {
+        var seen = new Observation { Monitor = AgentConditions.MountsMonitor, Level = ObservationLevel.Warning, Message = "nfs/a: Stale" };
+        var machines = new MachinesView { Machines = [new() { Name = "m0", Observations = [seen] }] };
+
+        Assert.Contains("nfs/a", Assert.Single(ProblemRules.Of(Facts with { Machines = machines })).Cause);
+        Assert.DoesNotContain("nfs/a", Assert.Single(ProblemRules.Of(Facts with { Machines = TaskMentions.Hide(machines) })).Cause);
+    }
+
     [Theory, InlineData(true, "needs_upgrade"), InlineData(false, "address_failing")]
     public void The_silence_of_routers_that_await_their_upgrade_is_no_trouble_of_an_address(bool isOld, string kind)
     {
