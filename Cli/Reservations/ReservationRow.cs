@@ -15,13 +15,24 @@ internal sealed record ReservationRow(JsonElement Json, Resource Resource)
 
     public string? VolumeId => Resource.Disk?.Persistence?.Id;
 
+    /// <summary>The volume's copy has gone on with another, after a restore, an import or a move.</summary>
+    public bool IsReplaced => Json.TryGetProperty("replaced", out _);
+
     private string UnusedSince => Json.TryGetProperty("unused_since", out var since) && since.ValueKind == JsonValueKind.Number
         ? DateTimeOffset.UnixEpoch.AddSeconds(since.GetDouble()).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
         : "in-use";
 
-    private string Owner => Json.TryGetProperty("orphaned", out _) ? "nobody"
-        : Json.TryGetProperty("copy_index", out var index) ? $"{Cells.Of(Json, "service_id")}#{index}"
-        : Cells.Of(Json, "service_id");
+    private string Owner
+    {
+        get
+        {
+            if (Json.TryGetProperty("orphaned", out _)) return "nobody";
+
+            var service = Cells.Of(Json, "service_id");
+            var copy = Json.TryGetProperty("copy_index", out var index) ? $"{service}#{index}" : service;
+            return IsReplaced ? $"{copy} (replaced)" : copy;
+        }
+    }
 
     /// <summary>The rows as JSON, or as a table with these columns between the common ones.</summary>
     public static string Render(IEnumerable<ReservationRow> rows, bool json, params (string Name, Func<Resource, string?> Cell)[] columns)

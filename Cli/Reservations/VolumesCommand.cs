@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Cli.Volumes;
 using MesosOrleans.Flags;
 using MesosOrleans.Http;
@@ -119,8 +120,30 @@ internal static class VolumesCommand
             }
         }
 
-        await client.Call("destroy_volumes", row.Agent, new() { ["volumes"] = ToJson(Resources.Of(row.Resource)) });
+        if (!await TryDestroyAsOwner(values, row, cancel))
+        {
+            await client.Call("destroy_volumes", row.Agent, new() { ["volumes"] = ToJson(Resources.Of(row.Resource)) });
+        }
+
         await client.Report($"Destroyed volume '{id}'", row.Agent, Resources.Of(row.Resource));
+    }
+
+    /// <summary>A member has no right to the operator's call. Returns false for an operator who has no right to the service.</summary>
+    private static async Task<bool> TryDestroyAsOwner(FlagValues values, ReservationRow row, CancellationToken cancel)
+    {
+        if (!row.IsReplaced || row.VolumeId!.Split('#') is not [var instance, var number] || !number.All(char.IsAsciiDigit)) return false;
+
+        try
+        {
+            using var master = new MasterHttp(values);
+            var route = $"v2/tasks/{Uri.EscapeDataString(instance)}/volumes/{number}";
+            await master.Transport.Send(new(HttpMethod.Delete, route, null), cancel);
+            return true;
+        }
+        catch (SiloException e) when (e.Status == System.Net.HttpStatusCode.Forbidden)
+        {
+            return false;
+        }
     }
 
     // A partial ID is not enough here, because a wrong match would delete data.

@@ -104,6 +104,10 @@ internal sealed record ServiceStatus
     /// <summary>A drain moves the volumes that the service has or mounts, and its copies follow them.</summary>
     [Id(17)]
     public bool MovesWithVolumes { get; init; }
+
+    /// <summary>The last tasks of the volumes that its copies had before a restore, an import or a move.</summary>
+    [Id(18)]
+    public ImmutableArray<ServiceTask> Replaced { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>One copy of a service.</summary>

@@ -263,6 +263,8 @@ internal sealed class ServiceBook : IWorkload
             _orphans.Claim(service);
         }
 
+        service.Replaced = service.Definition.Volumes.IsEmpty ? [] : [.. _orphans.ReplacedOf(service)];
+
         foreach (var copy in service.Copies.ToList())
         {
             _copies.Tend(copy);
@@ -348,6 +350,8 @@ internal sealed class ServiceBook : IWorkload
 
         if (service.Copies.Count == 0)
         {
+            if (!service.Record.KeepsVolumes) _orphans.DestroyReplaced(service);
+
             _table.Remove(service);
         }
     }

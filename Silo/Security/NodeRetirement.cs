@@ -2,6 +2,8 @@ using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
+using MesosOrleans.Services;
+using MesosOrleans.Silo.Services;
 using MesosOrleans.Slaves;
 
 namespace MesosOrleans.Silo.Security;
@@ -27,8 +29,11 @@ internal sealed partial class NodeRetirement(
     /// <summary>Why the cluster could lose data with the node, or null.</summary>
     public async Task<string?> VolumeProblem(SlaveView[] agents, string[] names)
     {
+        var owners = await VolumeOwners.Read(grains, agents);
         foreach (var agent in agents)
         {
+            var replaced = ReplacedVolumeText.OfMachine(agent.Info.Hostname, agent.Total.Volumes, volume => owners?.FindReplaced(volume));
+            if (replaced is not null) return replaced;
             if (NodeLife.VolumeProblem(agent, (await RetentionOf(agent.Info)).HasReservations) is { } problem) return problem;
         }
 

@@ -11,6 +11,9 @@ internal sealed class VolumeOwners(ServicesView view)
     private readonly ILookup<string?, ServiceTask> _copies = view.Services
         .SelectMany(service => service.Tasks.Concat(service.Stopping).Concat(service.Reserved)).ToLookup(string? (copy) => copy.InstanceId);
 
+    private readonly ILookup<string?, ServiceTask> _replaced =
+        view.Services.SelectMany(service => service.Replaced).ToLookup(string? (copy) => copy.InstanceId);
+
     public static bool IsOfScheduler(Resource resource) => resource.Disk?.Persistence?.Principal == HostedFramework.Principal;
 
     /// <summary>Returns null if there are no such volumes, or if the scheduler does not answer and so the owners are unknown.</summary>
@@ -29,7 +32,10 @@ internal sealed class VolumeOwners(ServicesView view)
         }
     }
 
-    public ServiceTask? Find(Resource volume) => _copies[VolumeMatcher.OwnerOf(volume)].FirstOrDefault();
+    public ServiceTask? Find(Resource volume) => _copies[VolumeMatcher.OwnerOf(volume)].FirstOrDefault() ?? FindReplaced(volume);
+
+    /// <summary>Returns null unless the volume's copy has gone on with another.</summary>
+    public ServiceTask? FindReplaced(Resource volume) => _replaced[VolumeMatcher.OwnerOf(volume)].FirstOrDefault();
 
     public ServiceDefinition? ServiceOf(Resource entry) =>
         Find(entry) is { } copy ? view.Services.First(service => service.Definition.Id == copy.ServiceId).Definition : null;

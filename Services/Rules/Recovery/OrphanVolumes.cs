@@ -115,6 +115,26 @@ internal sealed class OrphanVolumes(
         static bool IsAway(CopyState copy) => copy.HasEnded || copy.Task.State == TaskState.Unreachable;
     }
 
+    /// <summary>The volumes that the service's copies have left. Those of another team's earlier service of that name stay out.</summary>
+    public List<ServiceTask> ReplacedOf(ServiceState service) =>
+    [
+        .. from orphan in _orphans.Values
+        where orphan.IsSuperseded && TaskIds.IsInstanceOf(orphan.Task.InstanceId, service.Id)
+        where orphan.Task.Role == service.Definition.Task.Role && MayTake(orphan, service.Definition)
+        orderby orphan.Task.StagedAt
+        select orphan.Task with { ServiceId = service.Id },
+    ];
+
+    /// <summary>Call this only when a person has asked to destroy the service's volumes.</summary>
+    public void DestroyReplaced(ServiceState service)
+    {
+        foreach (var task in ReplacedOf(service))
+        {
+            releases.Add(task);
+            Forget(task.InstanceId);
+        }
+    }
+
     /// <summary>Takes a copy from its service, and keeps its data.</summary>
     public void Abandon(CopyState copy, bool isSuperseded = false)
     {
@@ -159,13 +179,15 @@ internal sealed class OrphanVolumes(
     {
         _orphans[orphan.Task.InstanceId] = orphan;
         table.Turn.Put(ServiceRecords.Orphan, orphan.Task.InstanceId, orphan);
+        TouchServiceOf(orphan);
     }
 
     public void Forget(string instance)
     {
-        if (_orphans.Remove(instance))
+        if (_orphans.Remove(instance, out var orphan))
         {
             table.Turn.Delete(ServiceRecords.Orphan, instance);
+            TouchServiceOf(orphan);
         }
 
         if (table.Copies.TryGetValue(instance, out var copy))
@@ -208,8 +230,14 @@ internal sealed class OrphanVolumes(
         if (record.Task.AgentId != agent.Id!.Value.Value || record.IsSuperseded != known.IsSuperseded)
         {
             Put(On(agent, session, record));
-            table.Services.Values.Where(service => IsFor(record, service.Id)).ToList().ForEach(table.Touch);
         }
+    }
+
+    /// <summary>The service of an orphan's name claims it, or lists it as replaced.</summary>
+    private void TouchServiceOf(CopyRecord orphan)
+    {
+        var candidates = table.Services.Values.Where(service => !service.Definition.Volumes.IsEmpty);
+        candidates.Where(service => TaskIds.IsInstanceOf(orphan.Task.InstanceId, service.Id)).ToList().ForEach(table.Touch);
     }
 
     /// <summary>A work directory has one agent, and that agent takes a new ID only when its tasks have ended.</summary>

@@ -71,6 +71,9 @@ internal sealed class ServiceState(string id)
 
     public BackupRecord? Backups { get; set; }
 
+    /// <inheritdoc cref="ServiceStatus.Replaced"/>
+    public ImmutableArray<ServiceTask> Replaced { get; set; } = [];
+
     public CopyNumbers Numbers => new(Record.NumberEnd ?? 0, Record.NumberGaps);
 
     public bool IsInPlace => Definition.EveryAgent || !Definition.Volumes.IsEmpty;
@@ -117,6 +120,7 @@ internal sealed class ServiceState(string id)
             LastUnhealthy = LastUnhealthy,
             Backups = BackupRules.HealthOf(this),
             MovesWithVolumes = MovesWithVolumes,
+            Replaced = Replaced,
         };
     }
 }

@@ -31,6 +31,11 @@ internal static class ReservationRows
                 {
                     json.WriteNumber("copy_index", index);
                 }
+
+                if (owners.FindReplaced(resource) is not null)
+                {
+                    json.WriteBoolean("replaced", true);
+                }
             }
             else if (owners is not null && unusedSince is not null && VolumeOwners.IsOfScheduler(resource))
             {

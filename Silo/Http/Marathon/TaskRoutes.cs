@@ -15,6 +15,7 @@ internal sealed class TaskRoutes(MarathonRequest request)
     public Task<IResult> Answer() => (request.Method, request.Parts) switch
     {
         ("GET", []) => List(ServiceIds.Root),
+        ("DELETE", [var id, "volumes", var number]) => new Volumes.VolumeRemoval(request).Destroy(id, number),
         ("POST", ["delete"]) => KillListed(),
         _ => throw request.NoRoute(),
     };

@@ -65,6 +65,28 @@ public sealed class VolumeUpkeepTests : IClassFixture<VolumeCluster>
             """;
     }
 
+    [Fact]
+    public async Task A_member_sees_and_destroys_replaced_volumes_and_a_retirement_names_them()
+    {
+        await _cluster.Ada("service run -", Service("roamer", Idle, Owner));
+        var first = await _cluster.Copy("roamer");
+        var id = Path.GetFileName(first.Directory);
+        await _cluster.Ada($"volumes move roamer#0 {OtherThan(first.Host)}");
+        await Eventually.Holds("the old volume has its mark", () => _cluster.VolumesOn(first.Host, "roamer").Length == 2);
+
+        Assert.Matches($@"{id} .* /roamer#0 \(replaced\)", await _cluster.Ada("volumes"));
+        await Mesos.Refused($"for roamer#0, run: mesos volumes destroy '{id}'", $"node retire {first.Host}");
+        Assert.NotEqual(0, (await Mesos.Try($"volumes destroy '{id}' --yes", "bob")).Code);
+        await Mesos.Run($"drain {first.Host} --yes");
+        await _cluster.Ada($"volumes destroy '{id}' --yes");
+        await Mesos.Run($"undrain {first.Host}");
+        Assert.Empty(_cluster.VolumesOn(first.Host, "roamer"));
+
+        await _cluster.Ada($"volumes move roamer#0 {first.Host}");
+        await _cluster.Ada("service stop roamer --destroy_volumes");
+        await Eventually.Holds("no volume is left", () => _cluster.VolumesOn(A, "roamer") is [] && _cluster.VolumesOn(B, "roamer") is []);
+    }
+
     private async Task<string[]> SizesOf(string service)
     {
         var rows = (await Mesos.Json("volumes", "ada")).AsArray().Where(row => (string?)row!["service_id"] == service);
