@@ -18,6 +18,9 @@ internal sealed record ReservationRow(JsonElement Json, Resource Resource)
     /// <summary>The volume's copy has gone on with another, after a restore, an import or a move.</summary>
     public bool IsReplaced => Json.TryGetProperty("replaced", out _);
 
+    /// <summary>The volume's copy waits for a person's choice between this volume and another.</summary>
+    public bool IsDisputed => Json.TryGetProperty("disputed", out _);
+
     private string UnusedSince => Json.TryGetProperty("unused_since", out var since) && since.ValueKind == JsonValueKind.Number
         ? DateTimeOffset.UnixEpoch.AddSeconds(since.GetDouble()).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
         : "in-use";
@@ -30,6 +33,8 @@ internal sealed record ReservationRow(JsonElement Json, Resource Resource)
 
             var service = Cells.Of(Json, "service_id");
             var copy = Json.TryGetProperty("copy_index", out var index) ? $"{service}#{index}" : service;
+            if (IsDisputed) return $"{copy} (disputed)";
+
             return IsReplaced ? $"{copy} (replaced)" : copy;
         }
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Cluster;
 using MesosOrleans.Cli.Commands;
 using MesosOrleans.Cli.Transport;
@@ -15,7 +16,8 @@ namespace MesosOrleans.Cli.Reservations;
 /// <summary><c>mesos volumes</c>: lists, creates, resizes and destroys persistent volumes.</summary>
 internal static class VolumesCommand
 {
-    private const string Forms = "list | create AGENT ROLE ID SIZE | resize ID SIZE | destroy ID | claims | release PLUGIN/VOLUME";
+    private const string Forms =
+        "list | create AGENT ROLE ID SIZE | resize ID SIZE | destroy ID | keep ID | claims | release PLUGIN/VOLUME";
 
     private static readonly string DataVerbs = string.Join(", ", DataCommands.All.Select(verb => verb.Name));
 
@@ -30,6 +32,7 @@ internal static class VolumesCommand
     public static readonly FlagSet Set = new(
         "mesos volumes",
         "Lists and manages persistent volumes. A volume takes disk that is reserved for ROLE on AGENT. SIZE is in MB, or such as 2GB. "
+            + "keep chooses among volumes that may each have a copy's newest data. "
             + $"The data of a service's volume has the verbs {DataVerbs}, each with its own --help.",
         [.. Common, Agent, Role, ContainerPath, Shared, Labels, ReservedBy, Disk, Yes, ClaimCommands.Force], $"[{Forms}]");
 
@@ -55,6 +58,7 @@ internal static class VolumesCommand
                 Create(client, values, agent, Resource.Scalar("disk", Milli(size), role), id),
             ["resize", var id, var size] => Resize(client, values, id, Milli(size)),
             ["destroy", var id] => Destroy(client, values, id, interrupt.Token),
+            ["keep", var id] => Keep(values, id, interrupt.Token),
             ["claims"] => ClaimCommands.List(values, interrupt.Token),
             ["release", var volume] => ClaimCommands.Release(values, volume, Yes, interrupt.Token),
             _ => throw new CliException(
@@ -128,10 +132,21 @@ internal static class VolumesCommand
         await client.Report($"Destroyed volume '{id}'", row.Agent, Resources.Of(row.Resource));
     }
 
+    /// <summary>This asks only the scheduler, so it also works while the agent of either volume is away.</summary>
+    private static async Task Keep(FlagValues values, string id, CancellationToken cancel)
+    {
+        AllowOnly(values, "keep");
+        using var master = new MasterHttp(values);
+        var instance = Uri.EscapeDataString(id.Split('#')[0]);
+        var answer = await master.Transport.Send(new(HttpMethod.Post, $"v2/tasks/{instance}/keep-volumes", null), cancel);
+        Console.Out.WriteLine(values.Get(ClusterFlags.Json) ? answer.Text : TerminalText.Escape(answer.Read<MessageAnswer>().Message));
+    }
+
     /// <summary>A member has no right to the operator's call. Returns false for an operator who has no right to the service.</summary>
     private static async Task<bool> TryDestroyAsOwner(FlagValues values, ReservationRow row, CancellationToken cancel)
     {
-        if (!row.IsReplaced || row.VolumeId!.Split('#') is not [var instance, var number] || !number.All(char.IsAsciiDigit)) return false;
+        if (!row.IsReplaced && !row.IsDisputed) return false;
+        if (row.VolumeId!.Split('#') is not [var instance, var number] || !number.All(char.IsAsciiDigit)) return false;
 
         try
         {

@@ -40,6 +40,10 @@ internal interface IServicesGrain : IGrainWithIntegerKey
     [Alias("Kill"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<ServiceResult> Kill(ServiceKill kill);
 
+    /// <summary>Chooses the volumes of this task or instance among those that each may have a copy's newest data.</summary>
+    [Alias("KeepVolumes"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
+    Task<ServiceResult> KeepVolumes(string id, string? principal);
+
     [Alias("Promote"), ResponseTimeout(ServicesGrainKey.ChangeTimeout)]
     Task<ServiceResult> Promote(string deploymentId, string? principal);
 

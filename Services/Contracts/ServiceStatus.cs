@@ -108,6 +108,10 @@ internal sealed record ServiceStatus
     /// <summary>The last tasks of the volumes that its copies had before a restore, an import or a move.</summary>
     [Id(18)]
     public ImmutableArray<ServiceTask> Replaced { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>The numbers of the copies that wait for a person's choice between their volumes.</summary>
+    [Id(19)]
+    public ImmutableArray<int> Disputed { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>One copy of a service.</summary>

@@ -50,6 +50,7 @@ internal sealed class ServiceBook : IWorkload
         Publishing = state.Publishing;
         Requests = new(_table, _deployments, _copies, _orphans, access, Publishing, state.Uses, _groupVolumes, state.Grants, jobs.Requests);
         Adoption = new(_table, _deployments, _orphans, _releases, access);
+        Rivals = new(_table, _orphans, _copies, access);
         Demands = new CopyDemands(state, Guard);
         _copies.DelayKills();
     }
@@ -57,6 +58,8 @@ internal sealed class ServiceBook : IWorkload
     public ServiceRequests Requests { get; }
 
     public CopyAdoption Adoption { get; }
+
+    public RivalVolumes Rivals { get; }
 
     public PublishRules Publishing { get; }
 
@@ -261,6 +264,7 @@ internal sealed class ServiceBook : IWorkload
         if (!service.Definition.Volumes.IsEmpty && !service.Record.IsDeleted && _recovery.Pause is null)
         {
             _orphans.Claim(service);
+            Rivals.Settle(service);
         }
 
         service.Replaced = service.Definition.Volumes.IsEmpty ? [] : [.. _orphans.ReplacedOf(service)];
@@ -279,6 +283,7 @@ internal sealed class ServiceBook : IWorkload
         var result = pause is null
             ? ServiceReconciler.Reconcile(service, _agents, _table.Now)
             : new(_table.Now) { Wanted = service.Wanted };
+        pause ??= service.Record.IsDeleted ? null : RivalVolumes.Describe(service);
         pause ??= result.Queue is not null && !service.Definition.Volumes.IsEmpty ? _recovery.NewVolumesPause : null;
         pause ??= result.Queue is not null ? CopyPauses.Of(service, _table) : null;
         service.HoldReason = pause ?? result.HoldReason;

@@ -72,6 +72,9 @@ internal sealed class ServicesGrain(
 
     public Task<ServiceResult> Kill(ServiceKill kill) => Ask(kill.Principal, requests => requests.Kill(kill));
 
+    public Task<ServiceResult> KeepVolumes(string id, string? principal) =>
+        _scheduler.Ask((machine, _) => machine.Services.Rivals.Keep(id, principal), principal);
+
     public Task<ServiceResult> Promote(string deploymentId, string? principal) =>
         Ask(principal, requests => requests.Promote(deploymentId, principal));
 

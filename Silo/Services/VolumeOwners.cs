@@ -14,6 +14,9 @@ internal sealed class VolumeOwners(ServicesView view)
     private readonly ILookup<string?, ServiceTask> _replaced =
         view.Services.SelectMany(service => service.Replaced).ToLookup(string? (copy) => copy.InstanceId);
 
+    private readonly HashSet<(string Service, int Number)> _disputed =
+        [.. view.Services.SelectMany(service => service.Disputed, (service, number) => (service.Definition.Id, number))];
+
     public static bool IsOfScheduler(Resource resource) => resource.Disk?.Persistence?.Principal == HostedFramework.Principal;
 
     /// <summary>Returns null if there are no such volumes, or if the scheduler does not answer and so the owners are unknown.</summary>
@@ -36,6 +39,10 @@ internal sealed class VolumeOwners(ServicesView view)
 
     /// <summary>Returns null unless the volume's copy has gone on with another.</summary>
     public ServiceTask? FindReplaced(Resource volume) => _replaced[VolumeMatcher.OwnerOf(volume)].FirstOrDefault();
+
+    /// <summary>Whether the volume's copy waits for a person's choice between this volume and another.</summary>
+    public bool IsDisputed(Resource volume) => _copies[VolumeMatcher.OwnerOf(volume)]
+        .Any(copy => _disputed.Contains((copy.ServiceId, copy.Index ?? 0)));
 
     public ServiceDefinition? ServiceOf(Resource entry) =>
         Find(entry) is { } copy ? view.Services.First(service => service.Definition.Id == copy.ServiceId).Definition : null;

@@ -120,7 +120,10 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases, Rou
     {
         var isInDoubt = copy is { Record.UnreachableSince: not null }
             or { HasEnded: true, HasVolumes: true, Record: { HasReachedAgent: false } or { IsSuperseded: true } };
-        table.SetInDoubt(copy, isInDoubt);
+
+        // A person may end a dispute by destroying one of its volumes, which only their agent's view shows.
+        var isDisputed = copy.HasEnded && copy.Service.Disputed.Contains(copy.Number);
+        table.SetInDoubt(copy, isInDoubt || isDisputed);
         if (copy.HasEnded)
         {
             ForgetUnlessResident(copy);

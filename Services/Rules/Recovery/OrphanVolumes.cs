@@ -88,7 +88,7 @@ internal sealed class OrphanVolumes(
         }
     }
 
-    /// <summary>Gives a service the orphans of its name. Of two volumes with one number, the one in use or used last stays.</summary>
+    /// <summary>Gives a service the orphans of its name. <see cref="RivalVolumes"/> decides between two with one number.</summary>
     public void Claim(ServiceState service)
     {
         var named = _orphans.Values.Where(one => IsFor(one, service.Id) && Suits(one, service.Definition));
@@ -104,15 +104,6 @@ internal sealed class OrphanVolumes(
             };
             table.Add(orphan with { Task = task, OwnDefinition = null, HasReachedAgent = false });
         }
-
-        foreach (var rivals in service.Copies.Where(copy => copy.HasVolumes && !copy.Record.IsWiped).ToLookup(one => one.Number))
-        {
-            var ranked = rivals.OrderByDescending(copy =>
-                (copy.IsLive && copy.IsConfirmed && !IsAway(copy), !copy.Record.IsSuperseded, copy.Task.StagedAt));
-            ranked.Skip(1).Where(IsAway).ToList().ForEach(copy => Abandon(copy, isSuperseded: true));
-        }
-
-        static bool IsAway(CopyState copy) => copy.HasEnded || copy.Task.State == TaskState.Unreachable;
     }
 
     /// <summary>The volumes that the service's copies have left. Those of another team's earlier service of that name stay out.</summary>

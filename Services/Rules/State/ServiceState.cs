@@ -74,6 +74,9 @@ internal sealed class ServiceState(string id)
     /// <inheritdoc cref="ServiceStatus.Replaced"/>
     public ImmutableArray<ServiceTask> Replaced { get; set; } = [];
 
+    /// <summary>The numbers whose volumes wait for a person's choice; see <see cref="RivalVolumes"/>.</summary>
+    public IReadOnlySet<int> Disputed { get; set; } = ImmutableHashSet<int>.Empty;
+
     public CopyNumbers Numbers => new(Record.NumberEnd ?? 0, Record.NumberGaps);
 
     public bool IsInPlace => Definition.EveryAgent || !Definition.Volumes.IsEmpty;
@@ -92,7 +95,7 @@ internal sealed class ServiceState(string id)
             .MaxBy(copy => (!copy.Record.IsSuperseded, copy.IsLive, copy.Task.StagedAt));
 
     /// <summary>The copies that should run, and whose volumes hold data.</summary>
-    public IEnumerable<CopyState> WantedHolders() => Copies.Where(copy => Definition.Instances > 0
+    public IEnumerable<CopyState> WantedHolders() => Copies.Where(copy => Definition.Instances > 0 && !Disputed.Contains(copy.Number)
         && copy is { HasVolumes: true, HasNeverRun: false, Record: { IsWiped: false, IsSuperseded: false } }
         && (Definition.EveryAgent || Numbers.Contains(copy.Number)));
 
@@ -121,6 +124,7 @@ internal sealed class ServiceState(string id)
             Backups = BackupRules.HealthOf(this),
             MovesWithVolumes = MovesWithVolumes,
             Replaced = Replaced,
+            Disputed = [.. Disputed.Order()],
         };
     }
 }

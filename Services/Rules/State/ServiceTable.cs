@@ -350,7 +350,8 @@ internal sealed class ServiceTable
         return Draft;
     }
 
-    public bool IsPaused(CopyState copy) => Pauses.ContainsKey((copy.Service.Id, copy.Number));
+    public bool IsPaused(CopyState copy) =>
+        Pauses.ContainsKey((copy.Service.Id, copy.Number)) || copy.Service.Disputed.Contains(copy.Number);
 
     private static bool HasVolumePolicy(ServiceDefinition version) => version.Backup is not null || version.MovesOnDrain;
 

@@ -14,6 +14,11 @@ internal static class CopyPauses
             return found.Key.Service == service.Id ? reason : $"{found.Key.Service[1..]}: {reason}";
         }
 
+        foreach (var holder in GroupVolumes.HoldersOf(Work.Of(service.Definition)).Select(table.Find).OfType<ServiceState>())
+        {
+            if (RivalVolumes.Describe(holder) is { } dispute) return $"{holder.Id[1..]}: {dispute}";
+        }
+
         return service.Copies.FirstOrDefault(copy => copy.Record.IsSuperseded) is { } stale ? DescribeSuperseded(stale) : null;
     }
 

@@ -36,6 +36,10 @@ internal static class ReservationRows
                 {
                     json.WriteBoolean("replaced", true);
                 }
+                else if (owners.IsDisputed(resource))
+                {
+                    json.WriteBoolean("disputed", true);
+                }
             }
             else if (owners is not null && unusedSince is not null && VolumeOwners.IsOfScheduler(resource))
             {

@@ -19,7 +19,9 @@ internal static class MarathonEndpoints
         app.MapWork(
             "apps", "Marathon's apps: GET, POST, PUT and PATCH; below /ID also DELETE, /restart, /tasks and /versions.",
             request => new AppRoutes(request).Answer());
-        app.MapWork("tasks", "The tasks of all apps. POST /delete kills some.", request => new TaskRoutes(request).Answer());
+        app.MapWork(
+            "tasks", "The tasks of all apps. POST /delete kills some, and POST /ID/keep-volumes chooses between a copy's volumes.",
+            request => new TaskRoutes(request).Answer());
         app.MapWork("groups", "Marathon's groups: GET, POST, PUT and DELETE, also of /ID.", request => new GroupRoutes(request).Answer());
         app.MapWork(
             "deployments", "Running deployments. GET /ID has progress and outcome, DELETE /ID undoes, and POST /ID/promote promotes.",

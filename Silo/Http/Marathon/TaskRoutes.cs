@@ -1,3 +1,4 @@
+using MesosOrleans.Api;
 using MesosOrleans.Http;
 using MesosOrleans.Services;
 using MesosOrleans.Services.Definitions;
@@ -17,6 +18,7 @@ internal sealed class TaskRoutes(MarathonRequest request)
         ("GET", []) => List(ServiceIds.Root),
         ("DELETE", [var id, "volumes", var number]) => new Volumes.VolumeRemoval(request).Destroy(id, number),
         ("POST", ["delete"]) => KillListed(),
+        ("POST", [var id, "keep-volumes"]) => KeepVolumes(id),
         _ => throw request.NoRoute(),
     };
 
@@ -65,6 +67,15 @@ internal sealed class TaskRoutes(MarathonRequest request)
         var named = ids.ToHashSet();
         await _scheduler.RefuseIfHidden(app => Killable(app).Any(copy => named.Overlaps([copy.Task.Id, copy.Task.InstanceId])));
         return await Kill(Find((await _scheduler.Read()).Services, ids));
+    }
+
+    private async Task<IResult> KeepVolumes(string id)
+    {
+        request.RefuseUnreadParameters();
+        await _scheduler.RefuseIfHidden(app => app.Tasks.Concat(app.Reserved).Any(task => task.Id == id || task.InstanceId == id));
+        var kept = (await _scheduler.Command(grain => grain.KeepVolumes(id, request.Principal))).Tasks[0];
+        return Json(new MessageAnswer(
+            $"{kept.ServiceId[1..]}#{kept.Index} goes on with its data on {kept.Host}. 'mesos volumes' lists the other data as replaced."));
     }
 
     private async Task<IResult> Kill(List<Copy> copies, bool isSingle = false)

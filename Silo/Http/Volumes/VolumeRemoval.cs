@@ -11,7 +11,7 @@ using MesosOrleans.Values;
 namespace MesosOrleans.Silo.Http.Volumes;
 
 /// <summary>
-/// Destroys a volume that its copy can spare, for whoever may change the service. It asks the agent directly, because the scheduler acts
+/// Destroys a replaced or disputed volume, for whoever may change the service. It asks the agent directly, because the scheduler acts
 /// only on offers, and a machine that is drained for its retirement makes none.
 /// </summary>
 internal sealed class VolumeRemoval(ApiRequest request)
@@ -54,7 +54,7 @@ internal sealed class VolumeRemoval(ApiRequest request)
         if (denial is not null) throw new ApiException(403, denial);
 
         var task = Find(service, id)!;
-        if (service.Replaced.Contains(task)) return task;
+        if (service.Replaced.Contains(task) || service.Disputed.Contains(task.Index ?? 0)) return task;
 
         throw new ApiException(409, $"{task.ServiceId[1..]}#{task.Index} needs this volume, so it was not destroyed");
     }

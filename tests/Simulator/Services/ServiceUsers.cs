@@ -106,6 +106,7 @@ internal sealed class ServiceUsers(SimulatedCluster cluster, SimulatedServices s
                 Kill(scheduler, copy, scale: false, wipe: true);
         }
 
+        new DisputeUsers(cluster, services).TidyUp(scheduler);
         if (MovesVolumes) _volumeUsers.TidyUp(scheduler);
     });
 

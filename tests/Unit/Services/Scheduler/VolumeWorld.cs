@@ -31,6 +31,9 @@ internal sealed class VolumeWorld : IStoredRecords, IServiceAccess
 
     public Dictionary<string, Resources> Totals { get; }
 
+    /// <summary>These agents are in no list, make no offers and answer no kills.</summary>
+    public HashSet<string> Away { get; } = [];
+
     public List<TaskInfo> Running { get; } = [];
 
     public List<TaskInfo> Launches { get; } = [];
@@ -90,8 +93,16 @@ internal sealed class VolumeWorld : IStoredRecords, IServiceAccess
         Totals[agent] = after;
     }
 
-    /// <summary>Shows the scheduler all that an agent has, as after a restore of the cluster.</summary>
-    public void ShowVolumes(string agent) => Turn(_ => Machine.Services.FindVolumes(ViewOf(agent)));
+    public Dictionary<(string Kind, string Key), object> Backup() => new(_records);
+
+    /// <summary>Restores the cluster. The scheduler then inspects the agents that are there, and adopts their tasks.</summary>
+    public void Restore(Dictionary<(string Kind, string Key), object> backup)
+    {
+        _records.Clear();
+        foreach (var (key, value) in backup) _records[key] = value;
+        _records[(ServiceRecords.Restored.Name, "")] = "";
+        Turn(turn => Machine = new(this, this, new(Principal, _ => true, TimeSpan.FromMinutes(1)), turn));
+    }
 
     public void Pass(int seconds)
     {
@@ -104,23 +115,50 @@ internal sealed class VolumeWorld : IStoredRecords, IServiceAccess
                 Turn(turn => Machine.Services.Update(status, turn));
             }
 
-            var views = Totals.Keys.ToDictionary(agent => agent, ViewOf);
-            var agents = views.ToDictionary(pair => pair.Key, pair => pair.Value.Info);
-            var facts = new AgentFacts([], [], agents) { AskedAt = Now, OverQuota = [], Inspected = [.. views.Values] };
-            Turn(_ => Machine.Services.Observe(facts));
+            Survey();
             Machine.Session.WantedRoles.Distinct().ToList().ForEach(Offer);
         }
     }
 
-    private SlaveView ViewOf(string agent) =>
-        new() { Info = new() { Id = new(agent), Hostname = agent, Checkpoint = true }, Total = Totals[agent] };
+    private static TaskSummary SummaryOf(TaskInfo task) => new()
+    {
+        Name = task.Name,
+        TaskId = task.TaskId,
+        FrameworkId = new("framework"),
+        SlaveId = task.SlaveId,
+        State = TaskState.Running,
+        Resources = task.Resources,
+        Labels = task.Labels,
+        Role = ChangePlan.VolumeRole,
+    };
+
+    private void Survey()
+    {
+        if (Machine.BeginSurvey(Now) is null)
+        {
+            Turn(_ => { });
+            return;
+        }
+
+        var views = Totals.Keys.Except(Away).ToDictionary(agent => agent, ViewOf);
+        var agents = views.ToDictionary(pair => pair.Key, pair => pair.Value.Info);
+        Turn(turn => Machine.EndSurvey(new([], [], agents) { OverQuota = [], Inspected = [.. views.Values] }, turn));
+    }
+
+    private SlaveView ViewOf(string agent) => new()
+    {
+        Info = new() { Id = new(agent), Hostname = agent, Checkpoint = true },
+        Total = Totals[agent],
+        HostedFrameworks = [new("framework")],
+        Tasks = [.. Running.Where(task => task.SlaveId.Value == agent).Select(SummaryOf)],
+    };
 
     private Resources UsedOn(string agent) =>
         Running.Where(task => task.SlaveId.Value == agent).Aggregate(Resources.Empty, (sum, task) => sum + task.Resources);
 
     private void Offer(string role)
     {
-        List<OfferPool> pools = [.. Totals.Keys.Select(agent => PoolOf(agent, role))];
+        List<OfferPool> pools = [.. Totals.Keys.Except(Away).Select(agent => PoolOf(agent, role))];
         Turn(turn => Machine.Match(pools, turn));
         foreach (var pool in pools)
         {
@@ -161,6 +199,7 @@ internal sealed class VolumeWorld : IStoredRecords, IServiceAccess
         }
 
         Snapshot = Machine.Services.Publish(Now).Snapshot;
-        Running.FindAll(task => turn.Kills.Contains(task.TaskId)).ForEach(task => Report(task, TaskState.Killed));
+        var killed = Running.FindAll(task => turn.Kills.Contains(task.TaskId) && !Away.Contains(task.SlaveId.Value));
+        killed.ForEach(task => Report(task, TaskState.Killed));
     }
 }
