@@ -43,6 +43,7 @@ internal static class PasswordCommand
         await session.Send(HttpMethod.Delete, RouteOf(next, secret.Role));
         var users = string.Join(", ", secret.Unlocks!.Select(id => id.TrimStart('/')));
         var text = $"The backups of {users} have the new password, and so has the secret {secret.Name}. Keep a copy outside the cluster.";
+        text += " Keep the former one too if a removed service's backups have it.";
         session.Print(TerminalText.Escape(text) + "\n", answer.Text);
         if (warnings is [_, ..]) throw new CliException(string.Join('\n', warnings));
     }

@@ -77,7 +77,8 @@ internal sealed class EndedJobs(SchedulerState state, JobBook book, StorageLedge
         {
             Holding[] rest = [new(principal, SharedPool.Definitions, 1), Rest(SharedPool.JobBytes), Rest(SharedPool.ArrayBytes)];
             var loss = hasResults ? Loss.Results : Loss.Job;
-            found.Add(new(endedAt.Value, loss, Array.FindAll(rest, holding => holding.Amount > 0), turn => RemoveJob(id, hasResults, turn)));
+            var holdings = Array.FindAll(rest, holding => holding.Amount > 0);
+            found.Add(new(endedAt.Value, loss, holdings, turn => RemoveJob(id, hasResults, turn)));
         }
 
         return found;

@@ -42,6 +42,8 @@ internal static partial class ResticOutput
     /// <summary>Whether the repository's data is missing or wrong. Any other failure of a read says nothing about it.</summary>
     public static bool IsLoss(string line) => IsMissingFile(line) || Loss.IsMatch(line);
 
+    public static bool IsMissingRepository(string line) => line.Contains("Is there a repository at", StringComparison.Ordinal);
+
     public static bool IsWrongPassword(string line) => line.Contains("wrong password", StringComparison.Ordinal);
 
     /// <summary>

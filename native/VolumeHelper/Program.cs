@@ -10,7 +10,7 @@ if (args is not [var work] || StepJson.Read<StepOrder>(Environment.GetEnvironmen
     return 2;
 }
 
-using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = ChildProcess.InterruptAll());
+using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = ToolProcess.InterruptAll());
 var step = new StepContext(order);
 try
 {

@@ -39,10 +39,10 @@ public sealed class NetworkDefaultsTests
         // The exporter builds its own client, for the collector that the operator names.
         ["OpenTelemetryBuilderOtlpExporterExtensions.UseOtlpExporter"] = ["ExportHosting"],
 
-        // A child process would inherit every variable. The executor's own environment is its task's.
+        // A child process would inherit every variable. The own environment of the executor and the volume helper is their task's.
         ["ProcessStartInfo..ctor"] = ["ChildEnvironment"],
         ["Process.Start"] = ["ActionRunner", "ChildProcess", "InitCommand", "IpDiscovery", "MachineProbe"],
-        ["Environment.GetEnvironmentVariables"] = ["ChildEnvironment", "ProgramFlags", "Command", "NestedProcess"],
+        ["Environment.GetEnvironmentVariables"] = ["ChildEnvironment", "ProgramFlags", "Command", "NestedProcess", "ToolProcess"],
 
         ["HttpClientHandler..ctor"] = [],
         ["HttpClientFactoryServiceCollectionExtensions.AddHttpClient"] = [],

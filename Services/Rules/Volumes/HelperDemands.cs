@@ -70,9 +70,11 @@ internal sealed class HelperDemands(
         if (FindWaiting(id) is not { } operation) return [];
 
         var service = state.Services.Find(operation.Request.ServiceId);
-        var copy = service?.HolderOf(operation.Request.Number)?.Task;
+        var holder = service?.HolderOf(operation.Request.Number);
+        var copy = holder?.Task;
+        var sized = service is null ? null : service.Definition with { Volumes = VolumeGrowth.SizesToHold(holder, service.Definition) };
         var agent = AgentOf(operation, copy);
-        var needs = NeedsOf(operation, service?.Definition, isAtHome: agent is not null && agent == copy?.AgentId);
+        var needs = NeedsOf(operation, sized, isAtHome: agent is not null && agent == copy?.AgentId);
         var work = new Work(operation.Request.ServiceId, needs.Task, service?.Definition.Principal);
 
         // A low priority must not cost a service its backups.

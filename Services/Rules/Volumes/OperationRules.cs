@@ -154,7 +154,7 @@ internal sealed class OperationRules(
         if (_table.Find(request.ServiceId) is not { } service) return $"{request.ServiceId} was removed.";
         if (deadlines.Of(operation) <= _table.Now) return deadlines.Describe(operation);
         if (request.FormerInstance is { } former && switches.FindFormer(former) is null) return "The former volume is gone.";
-        if (operation is { Step: VolumeStep.Verify, Backup: null }) return $"No backup of {request.CopyName} is known.";
+        if (operation is { Step: VolumeStep.Verify, Backup: null }) return $"No such backup of {request.CopyName} is known.";
         if (!request.ReadsVolumes || operation.Step is VolumeStep.Check or VolumeStep.Prune) return null;
 
         var copy = service.HolderOf(request.Number);

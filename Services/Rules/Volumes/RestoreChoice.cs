@@ -3,7 +3,7 @@ namespace MesosOrleans.Services;
 /// <summary>Chooses the backup for a restore that names none.</summary>
 internal static class RestoreChoice
 {
-    /// <summary>After this time, a volume that has shrunk is taken to be as its owner wants it.</summary>
+    /// <summary>After this time, a volume that has shrunk or was replaced is taken to be as its owner wants it.</summary>
     private static readonly TimeSpan Doubt = TimeSpan.FromDays(30);
 
     /// <summary>The newest that may be restored. Another cluster's count only while this one has none, as after a rebuild.</summary>
@@ -17,13 +17,15 @@ internal static class RestoreChoice
 
         var ofFormerCluster = entries.TakeWhile(entry => entry.OtherCluster is not null);
         var earlier = entries.TakeWhile(entry => entry != newest).Where(entry => entry.OtherCluster is null).Concat(ofFormerCluster);
-        var larger = earlier.Where(entry => entry.IsUsable && entry.Time > newest.Time - Doubt && Dwarfs(entry, newest));
-        if (larger.MaxBy(entry => (entry.Sequence, entry.Time)) is not { } fuller) return (newest, null);
+        var rivals = earlier.Where(entry => entry.IsUsable && entry.Time > newest.Time - Doubt && MayBeMeant(entry, newest));
+        if (rivals.MaxBy(entry => (entry.Sequence, entry.Time)) is not { } rival) return (newest, null);
 
-        return (null, $"The newest backup of {copy}, {newest.Id}, has only {newest.Bytes} bytes, and {fuller.Id} of "
-            + $"{fuller.Time.UtcDateTime:u} has {fuller.Bytes}. Name the one that you want with --backup.");
+        var doubt = rival.Series == newest.Series ? "has much less data than" : "is of another volume than";
+        return (null, $"The newest backup of {copy}, {newest.Id}, {doubt} {rival.Id} of {rival.Time.UtcDateTime:u}. "
+            + "Name the one that you want with --backup.");
     }
 
-    private static bool Dwarfs(BackupEntry earlier, BackupEntry newest) =>
-        earlier.Bytes / (earlier.Series == newest.Series ? 10.0 : 2.0) > newest.Bytes;
+    /// <summary>A new volume may have only what its program has initialised, or an import that was taken back.</summary>
+    private static bool MayBeMeant(BackupEntry earlier, BackupEntry newest) =>
+        earlier.Series != newest.Series || earlier.Volumes.Zip(newest.Volumes).Any(pair => pair.First.Bytes / 10.0 > pair.Second.Bytes);
 }

@@ -6,8 +6,7 @@ namespace MesosOrleans.Services;
 
 /// <summary>
 /// Chooses the backups of one volume that may go. It goes by the order of the record, so a wrong clock cannot make an old backup the
-/// newest.
-/// As in restic, each period keeps the newest backup of its last hours, days or years that have one.
+/// newest. As in restic, each period keeps the newest backup of its last hours, days or years that have one.
 /// </summary>
 internal static class Retention
 {

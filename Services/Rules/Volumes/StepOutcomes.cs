@@ -43,6 +43,11 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
         {
             backups.Change(request, known => known with { ProofFailure = $"Its trial restore has failed. {failure}" });
         }
+        else if (operation.Step == VolumeStep.Restore && failure is not null && ResticOutput.IsLoss(failure))
+        {
+            var id = operation.Backup?.Id ?? request.Backup!;
+            backups.Change(request, known => BackupCatalog.Verified(known, id, new() { Loss = failure }, table.Now));
+        }
         else if (request.Kind == VolumeOperationKind.Move && isSuccess)
         {
             backups.Change(request, known => known with { Series = SeriesOf(operation), MovedTo = operation.Target!.Task.InstanceId });
@@ -104,15 +109,14 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
         if (result.Loss is { } loss)
         {
             return new(operation, $"The repository has lost data that this backup needs: {loss.TrimEnd('.')}. "
-                + "The next backup sends all data "
-                + "again. If that fails too, use a new repository.");
+                + "If the next backup cannot replace that data, use a new repository.");
         }
 
         // The service may have got another 'keep' since the request.
         var policy = table.Find(operation.Request.ServiceId)?.Definition.Backup;
-        backups.Change(operation.Request, known =>
-            (policy is null ? known : BackupCatalog.Expire(known, backup.Series!, policy))
-                with { SucceededAt = backup.Time, Failure = null });
+        if (policy is not null) backups.Change(operation.Request, known => BackupCatalog.Expire(known, backup.Series!, policy));
+
+        backups.Change(operation.Request, known => known with { SucceededAt = backup.Time, Failure = null });
         return new(operation);
     }
 

@@ -20,7 +20,8 @@ internal sealed class TargetVolumes(
         VolumeOperation operation, ServiceState service, OfferPool pool)
     {
         var old = service.HolderOf(operation.Request.Number);
-        var sized = SizeOf(operation, service.Definition, isBesideOld: old?.Task.AgentId == pool.AgentId);
+        var definition = service.Definition with { Volumes = VolumeGrowth.SizesToHold(old, service.Definition) };
+        var sized = SizeOf(operation, definition, isBesideOld: old?.Task.AgentId == pool.AgentId);
         var former = operation.Request.FormerInstance is { } instance ? FormerCopy(instance, service) : null;
         var existing = operation.Target?.Task ?? former;
         var needs = NeedsOf(existing, service, sized, old);

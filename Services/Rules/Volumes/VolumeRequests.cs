@@ -66,6 +66,11 @@ internal sealed class VolumeRequests(
         }
 
         if (definition.IsRecovered) return RecoveredDefinitions.Advice;
+        if (request.ReadsVolumes && service.Disputed.Contains(request.Number))
+        {
+            return $"{request.CopyName} has two volumes: choose one first, as 'mesos status' says";
+        }
+
         if (request.ReadsVolumes) return ValidateSource(request, definition, copy);
 
         var isKnown = copy is not null || (!definition.EveryAgent && (request.Number == 0 || service.Numbers.Contains(request.Number)));

@@ -69,7 +69,7 @@ internal static class Staging
 
         using var reader = names.Reader;
         var options = new ChildOptions { Input = names.ReadDescriptor, Directory = PathOf(source) };
-        var move = ChildProcess.Start(["xargs", "-0", "mv", "-t", PathOf(target), "--"], options);
+        var move = ToolProcess.Start(["xargs", "-0", "mv", "-t", PathOf(target), "--"], options);
         if (move.Wait() != 0) throw new StepException(string.Join('\n', move.Errors));
     }
 

@@ -1,4 +1,3 @@
-using MesosOrleans.FileTrees;
 using MesosOrleans.Launcher;
 using MesosOrleans.VolumeSteps;
 
@@ -10,6 +9,8 @@ internal static class VolumeSurvey
     /// <summary>A wipe may spare a few small files, so a volume is as old as the oldest tenth of its bytes.</summary>
     private const int OldestPart = 10;
 
+    private const int InlineBytes = 4096;
+
     /// <exception cref="IOException">The user cannot read a file. restic would save a snapshot without it.</exception>
     public static SnapshotVolume Measure(string volume, string containerPath)
     {
@@ -20,7 +21,9 @@ internal static class VolumeSurvey
             var isSurelyReadable = user == 0 || (entry.Status.UserId == user && entry.Status.Mode.HasFlag(UnixFileMode.UserRead));
             if (!isSurelyReadable) DemandReadable(entry, containerPath);
 
-            files.Add((entry.Status.BornNanoseconds, entry.Status.Size));
+            // Holes are no data. A small file may have no block of its own.
+            var bytes = Math.Min(entry.Status.Size, (long)entry.Status.AllocatedBytes + InlineBytes);
+            files.Add((entry.Status.BornNanoseconds, bytes));
         }
 
         var total = files.Sum(file => file.Bytes);

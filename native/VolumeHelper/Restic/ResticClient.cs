@@ -34,7 +34,7 @@ internal sealed class ResticClient(StepContext step)
     private Dictionary<string, string> Variables => field ??= VariablesOf(step);
 
     /// <summary>Returns the failure of an interrupted call as if restic had ended with the line for which it was interrupted.</summary>
-    public static ResticOutcome Finish(ChildProcess restic, List<string> output)
+    public static ResticOutcome Finish(ToolProcess restic, List<string> output)
     {
         var code = restic.Wait();
         string[] errors = [.. (restic.HopelessLine is { } line ? [line] : restic.Errors).Select(ResticOutput.HideLogin)];
@@ -44,11 +44,11 @@ internal sealed class ResticClient(StepContext step)
 
     public static StepException Silence() => new($"the repository has not answered within {AnswerTimeout.TotalMinutes} minutes");
 
-    public ChildProcess Start(string[] arguments, ChildOptions options, string[]? wrapper = null)
+    public ToolProcess Start(string[] arguments, ChildOptions options, string[]? wrapper = null)
     {
         string[] cache = step.Scratch.IsInMemory ? ["--no-cache"] : [];
         var variables = Variables.Concat(options.Variables).ToDictionary();
-        return ChildProcess.Start([.. wrapper ?? [], "restic", .. cache, .. arguments], options with { Variables = variables });
+        return ToolProcess.Start([.. wrapper ?? [], "restic", .. cache, .. arguments], options with { Variables = variables });
     }
 
     /// <summary>Collects its output, unless the options send that elsewhere.</summary>

@@ -27,7 +27,7 @@ internal sealed class ArchiveSteps(StepContext step)
         string[] words = [.. Tar, "--create", "--format=posix", "--anchored", .. Members()];
         using var client = new NetworkStream(AgentDoor.OpenStream(ClientTimeout), ownsSocket: true);
         var pipe = Pipe.Create();
-        var tar = ChildProcess.Start(words, new() { Output = pipe.WriteDescriptor });
+        var tar = ToolProcess.Start(words, new() { Output = pipe.WriteDescriptor });
         using var archive = pipe.OpenReader();
         var trailer = CopyAllButTrailer(archive, client);
         var code = tar.Wait();
@@ -73,7 +73,7 @@ internal sealed class ArchiveSteps(StepContext step)
         return buffer[..held];
     }
 
-    private static StepException FailureOf(ChildProcess tar) => new(ResticOutput.CauseOf(tar.Errors));
+    private static StepException FailureOf(ToolProcess tar) => new(ResticOutput.CauseOf(tar.Errors));
 
     /// <summary>
     /// GNU tar refuses names with "..", takes the slash off absolute ones, and makes links that lead outside after all files.
@@ -84,7 +84,7 @@ internal sealed class ArchiveSteps(StepContext step)
         var last = "";
         var options = new ChildOptions { Input = (int)client.Handle, OnOutput = line => last = line };
         var tar =
-            ChildProcess.Start([.. Tar, "--extract", "--preserve-permissions", "--verbose", "--block-number", "-C", directory], options);
+            ToolProcess.Start([.. Tar, "--extract", "--preserve-permissions", "--verbose", "--block-number", "-C", directory], options);
         if (tar.Wait() != 0) throw FailureOf(tar);
 
         // tar takes an archive that ends between two files for whole.

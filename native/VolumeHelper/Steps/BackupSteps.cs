@@ -7,8 +7,7 @@ namespace MesosOrleans.VolumeHelpers;
 
 /// <summary>
 /// Makes a snapshot. If the copy stops for it, a draft first sends the data of the running copy, and is the parent of the real snapshot.
-/// The
-/// stop then lasts only for what has changed since.
+/// The stop then lasts only for what has changed since.
 /// </summary>
 internal sealed class BackupSteps(StepContext step)
 {
@@ -28,8 +27,10 @@ internal sealed class BackupSteps(StepContext step)
         var listing = _restic.PastLocks(() => list.Ask());
 
         // restic refuses to initialise a repository that exists, and then the first error is the one to report.
-        var isNew = !listing.IsSuccess && _order.MayCreateRepository && _restic.Ask(["init"]).IsSuccess;
-        if (!listing.IsSuccess && _order.MayCreateRepository && !isNew) listing = _restic.PastLocks(() => list.Ask());
+        var creation = !listing.IsSuccess && _order.MayCreateRepository ? _restic.Ask(["init"]) : null;
+        var isNew = creation?.IsSuccess == true;
+        if (creation is { IsSuccess: false }) listing = _restic.PastLocks(() => list.Ask());
+        if (creation is { IsSuccess: false } && listing.Errors.Any(ResticOutput.IsMissingRepository)) creation.OrThrow();
 
         var snapshots = list.Describe(isNew ? [] : listing.Read<ResticSnapshot[]>());
         var parent = Array.Exists(snapshots, one => one.Id == _order.Parent) ? _order.Parent : null;
@@ -103,7 +104,7 @@ internal sealed class BackupSteps(StepContext step)
     }
 
     /// <summary>Returns null if restic has ended instead.</summary>
-    private static SafeFileHandle? AwaitReader(string gate, ChildProcess restic)
+    private static SafeFileHandle? AwaitReader(string gate, ToolProcess restic)
     {
         var began = TimeProvider.System.GetTimestamp();
         while (!restic.EndsWithin(GatePollInterval))

@@ -28,8 +28,8 @@ internal sealed class MoveSteps(StepContext step)
 
     private static readonly TimeSpan ReceiverTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>The sender starts only when the copy may stop and has ended.</summary>
-    private static readonly TimeSpan SenderTimeout = TimeSpan.FromHours(2);
+    /// <summary>The sender starts only when the copy may stop and has ended. The scheduler bounds that wait.</summary>
+    private static readonly TimeSpan SenderTimeout = Timeout.InfiniteTimeSpan;
 
     private readonly ContentDigest _digest = new(step.Scratch.PathOf("hashes"));
 
@@ -44,7 +44,7 @@ internal sealed class MoveSteps(StepContext step)
         step.Scratch.NoteBeginning();
         step.Flush();
         var volumes = step.Volumes;
-        var hashing = ChildProcess.OnThread(() =>
+        var hashing = ToolProcess.OnThread(() =>
         {
             _digest.Remember(volumes, step.Scratch.Began);
             return true;
@@ -58,7 +58,7 @@ internal sealed class MoveSteps(StepContext step)
     {
         Array.ForEach(step.Volumes, volume => Receive(volume, WholeTree, isLive: true));
         var volumes = step.Volumes;
-        var flushing = ChildProcess.OnThread(() =>
+        var flushing = ToolProcess.OnThread(() =>
         {
             step.Flush();
             return true;
@@ -71,7 +71,7 @@ internal sealed class MoveSteps(StepContext step)
     public StepResult SendFinal()
     {
         var volumes = step.Volumes;
-        var digest = ChildProcess.OnThread(() => _digest.Of(volumes));
+        var digest = ToolProcess.OnThread(() => _digest.Of(volumes));
         foreach (var volume in volumes)
         {
             ListChanged(volume);
@@ -102,7 +102,7 @@ internal sealed class MoveSteps(StepContext step)
     {
         var pipe = Pipe.Create();
         var rsync =
-            ChildProcess.Start([.. Rsync, .. options, NoteArguments, $"{volume}/", "peer:."], new() { Extra = pipe.WriteDescriptor });
+            ToolProcess.Start([.. Rsync, .. options, NoteArguments, $"{volume}/", "peer:."], new() { Extra = pipe.WriteDescriptor });
         using var reader = new StreamReader(pipe.OpenReader());
         var words = reader.ReadToEnd().Split('\0')[..^1];
         rsync.Wait();
@@ -113,7 +113,7 @@ internal sealed class MoveSteps(StepContext step)
     {
         var words = ServerArguments(volume, options);
         var rsync =
-            Start(SenderTimeout, socket => ChildProcess.Start(words, new() { Input = socket, Output = socket, Directory = volume }));
+            Start(SenderTimeout, socket => ToolProcess.Start(words, new() { Input = socket, Output = socket, Directory = volume }));
         var code = rsync.Wait();
         if (IsSuccess(code, isLive)) return;
 
@@ -123,7 +123,7 @@ internal sealed class MoveSteps(StepContext step)
     }
 
     /// <summary>Only the program keeps the connection, so the other side notices its end.</summary>
-    private static ChildProcess Start(TimeSpan timeout, Func<int, ChildProcess> start)
+    private static ToolProcess Start(TimeSpan timeout, Func<int, ToolProcess> start)
     {
         using var socket = AgentDoor.OpenStream(timeout);
         var child = start((int)socket.Handle);
@@ -139,14 +139,14 @@ internal sealed class MoveSteps(StepContext step)
         Launcher.Native.close(descriptor);
     }
 
-    private static StepException FailureOf(ChildProcess rsync, int code) =>
+    private static StepException FailureOf(ToolProcess rsync, int code) =>
         new(rsync.Errors is [] ? $"rsync has exited with {code}" : ResticOutput.CauseOf(rsync.Errors));
 
     private void Send(string volume, string[] options, bool isLive)
     {
         string[] words = [.. Rsync, .. options, Relay, $"{volume}/", "peer:."];
         var rsync =
-            Start(ReceiverTimeout, socket => ChildProcess.Start(words, new() { Extra = socket, OnOutput = step.Agent.ReportPercent }));
+            Start(ReceiverTimeout, socket => ToolProcess.Start(words, new() { Extra = socket, OnOutput = step.Agent.ReportPercent }));
         var code = rsync.Wait();
         if (!IsSuccess(code, isLive)) throw FailureOf(rsync, code);
     }

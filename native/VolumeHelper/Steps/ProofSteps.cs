@@ -30,8 +30,8 @@ internal sealed class ProofSteps(StepContext step)
         if (outcome.IsSuccess) return new() { IsRead = true };
         if (!outcome.Errors.Any(ResticOutput.IsLoss) && Exists()) throw new StepException(outcome.Cause);
 
-        // restic sends data again only when its index does not list it. This fails harmlessly under a lock or if the repository is append-
-        // only.
+        // restic sends data again only when its index does not list it. This fails harmlessly under a lock, or if the
+        // repository is append-only.
         _restic.Run(["rebuild-index"], new() { IsHopeless = line => line.StartsWith("Remove(", StringComparison.Ordinal) });
         return new() { Loss = outcome.Cause };
     }

@@ -8,8 +8,8 @@ namespace MesosOrleans.Tests.EndToEnd.Volumes;
 /// <summary>Whatever ends at whichever step, the copy runs on exactly one volume afterwards, and that volume is whole.</summary>
 public sealed class VolumeCrashTests : IClassFixture<VolumeCluster>
 {
-    /// <summary>The helpers of a move have the numbers 1 to 4, of which 2 and 4 send. That of a restore has 1.</summary>
-    private const string Live = "2", Final = "4", Restoring = "1", Stopping = "stop";
+    /// <summary>The helpers of a move have the numbers 1 to 4, of which 2 and 4 send. A restore chooses with 1, and fills with 2.</summary>
+    private const string Live = "2", Final = "4", Restoring = "2", Stopping = "stop";
 
     private readonly VolumeCluster _cluster;
 

@@ -55,9 +55,9 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         Assert.Contains("./tree/file", await _cluster.Shell($"tar tf {name}.tar"), StringComparison.Ordinal);
 
         List<string> used = [first.Directory];
-        await Check($"move {name}#0 {OtherThan(first.Host)}", OtherThan(first.Host), isSparse: true);
-        await Check($"import {name}#0 {first.Host} < {name}.tar", first.Host, isSparse: true);
-        await Check($"restore {name}#0 {first.Host}", first.Host, isSparse: false);
+        await Check($"move {name}#0 {OtherThan(first.Host)}", OtherThan(first.Host));
+        await Check($"import {name}#0 {first.Host} < {name}.tar", first.Host);
+        await Check($"restore {name}#0 {first.Host}", first.Host);
 
         // Every old volume stays, and is marked.
         Assert.Equal(expected, await Describe(first.Directory));
@@ -65,14 +65,14 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         await Mesos.Run($"volumes destroy '{Path.GetFileName(first.Directory)}' --yes");
         await Eventually.Holds("the mark goes with its volume", () => !Directory.Exists(first.Directory.Replace("#0", "#replaced")));
 
-        async Task Check(string command, string host, bool isSparse)
+        async Task Check(string command, string host)
         {
             Assert.Contains("stays on", await Mesos.Run($"volumes {command}", user), StringComparison.Ordinal);
             var copy = await _cluster.Copy(name);
             Assert.Equal(host, copy.Host);
             Assert.DoesNotContain(copy.Directory, used);
             Assert.Equal(expected, await Describe(copy.Directory));
-            if (isSparse) Assert.InRange(int.Parse(await _cluster.Shell($"stat -c %b '{copy.Directory}/sparse'"), null), 1, 1000);
+            Assert.InRange(int.Parse(await _cluster.Shell($"stat -c %b '{copy.Directory}/sparse'"), null), 1, 1000);
             used.Add(copy.Directory);
         }
     }
@@ -209,7 +209,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         var held = Locks();
         await _cluster.Shell($"chown daemon {held[0]}");
 
-        await Mesos.Refused("already locked", "volumes backup locked#0", "ada");
+        await _cluster.Ada("volumes backup locked#0");
         Assert.Equal(held, Locks());
 
         await other.Kill9();

@@ -164,7 +164,7 @@ internal sealed class DataChecks(SimulatedCluster cluster, SimulatedServices ser
             _torn.Add(task.Order.Label!.Operation);
 
         task.Container!.Output = StepJson.Write(ResultOf(work));
-        receiver?.Container!.Output = task.Container.Output;
+        if (receiver is not null) receiver.Container!.Output = task.Container.Output;
         receiver?.End(isSuccess);
         task.End(isSuccess);
     }

@@ -51,7 +51,7 @@ public sealed class LiveSettingsTests : IDisposable
 
         Assert.Equal((first.Task.Cmd, 3, live), (named.Task.Cmd, named.Instances, named.Live));
         Assert.Equal((first.Task.Cmd, live), (previous.Task.Cmd, previous.Live));
-        Assert.Equal(second.Live, ServiceRollback.Previous(third, [first, second, third])!.Live);
+        Assert.Equal(second.Live with { Backup = live.Backup }, ServiceRollback.Previous(third, [first, second, third])!.Live);
     }
 
     [Fact]

@@ -31,7 +31,7 @@ internal sealed record ChildOptions
 }
 
 /// <summary>A running restic, rsync or tar.</summary>
-internal sealed class ChildProcess
+internal sealed class ToolProcess
 {
     private const int SigInt = 2, NotFound = 2, SignalMask = 0x7F, SignalBase = 128;
 
@@ -45,7 +45,7 @@ internal sealed class ChildProcess
     private readonly Task<int> _exit;
     private readonly List<string> _errors = [];
 
-    private ChildProcess(int pid, SafeFileHandle? output, SafeFileHandle errors, ChildOptions options)
+    private ToolProcess(int pid, SafeFileHandle? output, SafeFileHandle errors, ChildOptions options)
     {
         _pid = pid;
         Running[pid] = true;
@@ -66,7 +66,7 @@ internal sealed class ChildProcess
     /// <summary>The line for which it was interrupted.</summary>
     public string? HopelessLine { get; private set; }
 
-    public static ChildProcess Start(string[] words, ChildOptions options)
+    public static ToolProcess Start(string[] words, ChildOptions options)
     {
         if (_isTerminated) throw new StepException("the step was ended");
 
