@@ -9,10 +9,11 @@ public sealed class VolumeSimulationTests
 {
     private static readonly Dictionary<string, (string Finding, ClusterMachinery Machinery)> Planted = new()
     {
-        ["a failover forgets that the copy must stay stopped"] = ("lacks what", new()
+        ["a failover lets the copy run after the final pass"] = ("lacks what", new()
         {
-            ServiceRecord = record =>
-                record is VolumeOperation { Step: VolumeStep.CopyFinal } move ? move with { PausedAt = null } : record,
+            ServiceRecord = record => record is VolumeOperation { Step: VolumeStep.CopyLive or VolumeStep.CopyFinal } move
+                ? move with { Steps = move.Steps.Insert(move.Steps.Length - 1, VolumeStep.CopyLive) }
+                : record,
         }),
         ["a failover skips to the switch"] = ("half-filled", new()
         {
