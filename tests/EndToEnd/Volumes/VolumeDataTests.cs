@@ -214,7 +214,8 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
 
         await other.Kill9();
         await _cluster.Ada("volumes backup locked#0");
-        Assert.Equal(3, (await Mesos.Json("volumes backups locked", "ada")).AsArray().Count);
+        Assert.Single((await Mesos.Json("volumes backups locked", "ada")).AsArray());
+        Assert.Equal(3, Directory.GetFiles($"{repository}/snapshots").Length);
 
         string[] Locks() => [.. Directory.GetFiles($"{repository}/locks").Where(path => Path.GetFileName(path).Length == 64)];
     }
