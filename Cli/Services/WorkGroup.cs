@@ -24,7 +24,8 @@ internal sealed record WorkGroup(string Name, ServiceAnswer[] Services, JobAnswe
         name = name.Trim('/');
         try
         {
-            var (services, jobs) = (await get("services"), await get("jobs"));
+            var services = await get("services");
+            var jobs = await get("jobs");
             var ownServices = Array.FindAll(services.Read<ServiceList>().Services, one => Holds(one.Id[1..]));
             var ownJobs = Array.FindAll(jobs.Read<JobList>().Jobs, one => Holds(one.Id));
             var group = new WorkGroup(name, ownServices, ownJobs) { Answers = (services, jobs) };

@@ -27,4 +27,8 @@ internal sealed record LiveSettings
     /// <summary>Work of a higher priority may stop its tasks to get room.</summary>
     [Id(4)]
     public bool IsPreemptible { get; init; }
+
+    /// <summary>The user has named the very deadline that is the default, so it stays when the default changes.</summary>
+    [Id(5)]
+    public bool NamesDefaultDeadline { get; init; }
 }

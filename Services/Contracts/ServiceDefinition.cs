@@ -91,6 +91,7 @@ internal sealed record ServiceDefinition
         Live = other.Live with
         {
             Verbatim = Live.Verbatim,
+            NamesDefaultDeadline = Live.NamesDefaultDeadline,
             MovesOnDrain = other.Live.MovesOnDrain && !EveryAgent && Task.Mounts.IsEmpty,
             IsPreemptible = other.Live.IsPreemptible && !EveryAgent && !HasData,
         },

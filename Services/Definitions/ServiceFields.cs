@@ -33,7 +33,8 @@ internal static class ServiceFields
     /// <summary>Adds these fields to a service that has Marathon's.</summary>
     public static ServiceDefinition Read(DefinitionSource source, ServiceDefinition service)
     {
-        service = Table.Read(source, service) with { Live = Live.Read(source, service.Live) };
+        service = Table.Read(source, service);
+        service = service with { Live = Live.Read(source, service.Live) };
         Validate(source.Json, service);
         return service;
     }

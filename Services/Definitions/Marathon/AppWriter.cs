@@ -13,7 +13,7 @@ internal static class AppWriter
         var json = WriteSettings(app, extras).With(
             ("version", Time(app.Version)),
             ("versionInfo", Fields(("lastScalingAt", Time(app.LastScalingAt)), ("lastConfigChangeAt", Time(app.ConfigVersion)))));
-        return extras ? WithRandomPorts(json, app) : HiddenFieldsLabel.AddTo(json, app);
+        return extras ? json : HiddenFieldsLabel.AddTo(json, app);
     }
 
     /// <summary>Only the fields that a user sets. A pod has its own spelling.</summary>
@@ -36,6 +36,7 @@ internal static class AppWriter
             ("maxLaunchDelaySeconds", app.MaxLaunchDelaySeconds),
             ("unreachableStrategy", Write(app.Unreachable)),
             ("killSelection", app.KillOldestFirst ? "OLDEST_FIRST" : "YOUNGEST_FIRST"));
+        RandomPortLabel.AddTo(json, app);
         return extras ? ServiceFields.Write(json, app) : json;
     }
 
@@ -55,19 +56,6 @@ internal static class AppWriter
         ("maxConsecutiveFailures", check.MaxConsecutiveFailures),
         ("ignoreHttp1xx", check.OnAgent || check.Command is not null ? null : check.IgnoreHttp1xx),
         ("ipProtocol", check.Command is not null ? null : check.IpProtocol == NetworkProtocol.Version6 ? "IPv6" : "IPv4"));
-
-    /// <summary>Marathon answers port 0 with its service port. With <c>requirePorts</c>, that would be read as a fixed host port.</summary>
-    private static JsonObject WithRandomPorts(JsonObject json, ServiceDefinition app)
-    {
-        if (json["portDefinitions"] is not JsonArray written || (bool?)json["requirePorts"] is not true) return json;
-
-        foreach (var (entry, _) in written.Zip(app.Task.Ports).Where(pair => pair.Second.HostPort == 0))
-        {
-            entry!["port"] = 0;
-        }
-
-        return json;
-    }
 
     private static JsonArray? Argv(ServiceHealthCheck check) =>
         check is { Container: null, Exec.Shell: false } ? check.Exec.Arguments.ToJson(word => word) : null;

@@ -38,7 +38,8 @@ internal static class PortReader
         var ports = app.Objects("portDefinitions").Select(port => ReadPort(port, "port")).ToList();
         if (ports.Count == 0) ports.AddRange(numbers.Select(number => new ServicePort { Port = number }));
         app.Check(numbers.IsEmpty || numbers.SequenceEqual(ports.Select(p => p.Port)), "ports", "differs from portDefinitions: give one");
-        return [.. ports.Select(port => port with { HostPort = required ? port.Port : 0 })];
+        var placed = ports.Select(port => port with { HostPort = required && !RandomPortLabel.IsOn(port) ? port.Port : 0 });
+        return [.. placed.Select(RandomPortLabel.RemoveFrom)];
     }
 
     private static ImmutableArray<ServicePort> ReadMappings(JsonFields app, JsonFields owner)

@@ -74,7 +74,8 @@ internal sealed class GroupRoutes(MarathonRequest request)
     private async Task<IResult> Put(string url)
     {
         var body = TeamDefaults.Apply(request, await request.Definitions());
-        var (dryRun, creates) = (request.Flag("dryRun"), request.Method == HttpMethods.Post);
+        var dryRun = request.Flag("dryRun");
+        var creates = request.Method == HttpMethods.Post;
         var id = GroupUpdate.IdOf(body, url);
         var result = await _scheduler.Change(async () =>
         {

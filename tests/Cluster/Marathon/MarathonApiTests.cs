@@ -146,14 +146,18 @@ public sealed class MarathonApiTests(MarathonSilo silo) : IClassFixture<Marathon
     }
 
     [Fact]
-    public async Task A_saved_service_keeps_its_random_port_random()
+    public async Task An_answer_that_comes_back_after_a_deletion_keeps_its_random_port_random()
     {
         await _api.Expect(201, "PUT apps/random-port", "{'cmd':'x','instances':0,'requirePorts':true,'ports':[0,8123]}");
+        var saved = (await _api.Get("apps/random-port"))["app"]!;
+        await _api.Expect(200, "DELETE apps/random-port?force=true");
+        await _api.Until("deployments", all => !all.ToJsonString().Contains("/random-port", StringComparison.Ordinal));
 
-        var saved = await _api.Get("services/random-port");
+        var again = await _api.Expect(201, "POST apps?force=true", saved.ToJsonString());
 
-        Assert.Equal([0, 8123], saved["portDefinitions"]!.AsArray().Select(port => (int)port!["port"]!));
-        await _api.Expect(200, "DELETE apps/random-port");
+        var labels = again["portDefinitions"]!.AsArray().Select(port => (string?)port!["labels"]!["MESOS_RANDOM_HOST_PORT"]);
+        Assert.Equal([$"{saved["portDefinitions"]![0]!["port"]}", null], labels);
+        await _api.Expect(200, "DELETE apps/random-port?force=true");
     }
 
     [Fact]

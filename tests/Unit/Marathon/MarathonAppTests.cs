@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MesosOrleans.Services;
 using MesosOrleans.Services.Definitions;
 using Xunit;
 using static MesosOrleans.Tests.Unit.Marathon.Apps;
@@ -51,7 +52,7 @@ public sealed class MarathonAppTests
 
     [Theory]
     [InlineData("", "'id':'/web','instances':1,'cpus':1,'mem':128,'networks':[{'mode':'host'}],'portDefinitions':[{'name':'default'}]")]
-    [InlineData("'healthChecks':[{}]", "'healthChecks':[{'protocol':'HTTP','portIndex':0}],'rollout':{'deadlineSeconds':900}")]
+    [InlineData("'healthChecks':[{}]", "'healthChecks':[{'protocol':'HTTP','portIndex':0}],'rollout':{'deadlineSeconds':null}")]
     [InlineData("'healthChecks':[{'protocol':'MESOS_HTTP','path':'@x'}]", "'healthChecks':[{'protocol':'MESOS_HTTP','path':'/@x'}]")]
     [InlineData("'rollout':{'deadlineSeconds':0},'everyAgent':true", "'rollout':{'deadlineSeconds':0,'autoRevert':true},'everyAgent':true")]
     [InlineData("'id':'//a/b/','dependencies':['c','../d']", "'id':'/a/b','dependencies':['/a/c','/d']")]
@@ -148,13 +149,39 @@ public sealed class MarathonAppTests
     [Theory]
     [InlineData("'env':{'A':'1'},'mem':5", "'env':{'B':'2'},'mem':null", "'env':{'A':null,'B':'2'},'mem':5")]
     [InlineData("'rollout':{'canaries':2,'deadlineSeconds':9}", "'upgradeStrategy':{}", "'rollout':{'canaries':2,'deadlineSeconds':9}")]
-    [InlineData("", "'healthChecks':[{'gracePeriodSeconds':1000}]", "'rollout':{'deadlineSeconds':1600}")]
     [InlineData("", "'args':['a']", "'cmd':null,'args':['a']")]
     [InlineData("", "'args':[]", "'cmd':'serve'")]
     [InlineData("'ports':[1],'uris':['/a']", "'ports':[2],'uris':[]", "'portDefinitions':[{'port':2}],'fetch':[]")]
     [InlineData("'ports':[10000]", OldBridge, "'networks':[{'mode':'container/bridge'}]")]
     public void A_partial_update_replaces_only_what_it_gives(string stored, string update, string expected) =>
         AssertHas(Document(expected), AppWriter.WriteSettings(Read(AppUpdate.Merge(App(stored), Document(update)))));
+
+    [Theory]
+    [InlineData("", 1600), InlineData("'rollout':{'deadlineSeconds':600}", 600)]
+    public void Only_a_deadline_that_nobody_has_named_follows_the_checks(string stored, double expected)
+    {
+        var next = Read(AppUpdate.Merge(App(stored), Document("'healthChecks':[{'gracePeriodSeconds':1000}]")));
+
+        Assert.Equal(expected, next.Update.DeadlineSeconds);
+    }
+
+    [Fact]
+    public void Naming_the_default_deadline_replaces_no_copy() =>
+        Assert.True(DefinitionComparer.HasSameConfig(App(), App("'rollout':{'deadlineSeconds':600}")));
+
+    [Theory]
+    [InlineData("'portDefinitions':[{'port':10000,'labels':{'MESOS_RANDOM_HOST_PORT':'10000'}}]", 0)]
+    [InlineData("'portDefinitions':[{'port':10001,'labels':{'MESOS_RANDOM_HOST_PORT':'10000'}}]", 10001)]
+    [InlineData("'portDefinitions':[{'port':10000}]", 10000)]
+    public void A_random_port_becomes_fixed_unless_its_label_repeats_its_number(string update, int hostPort)
+    {
+        var app = App("'requirePorts':true,'ports':[0]");
+        app = app with { Task = app.Task with { Ports = [app.Task.Ports[0] with { Port = 10000 }] } };
+
+        var port = AppUpdate.Edit(app, Read(AppUpdate.Merge(app, Document(update)))).Definition!.Task.Ports[0];
+
+        Assert.Equal((hostPort, 0), (port.HostPort, port.Labels.Length));
+    }
 
     [Fact]
     public void Scaling_does_not_turn_an_assigned_service_port_into_a_host_port()

@@ -84,7 +84,7 @@ internal static class AppUpdate
     public static ServiceEdit Edit(ServiceDefinition? stored, ServiceDefinition next) => new()
     {
         Id = next.Id,
-        Definition = stored is null ? next : KeepRandomPorts(stored, KeepLoopbackChecks(stored, next)),
+        Definition = stored is null ? next : KeepLoopbackChecks(stored, next),
         MustBeNew = stored is null,
         ExpectedVersion = stored?.Version,
     };
@@ -93,12 +93,11 @@ internal static class AppUpdate
     public static ServiceEdit GoBack(ServiceDefinition stored, ServiceDefinition version) =>
         Edit(stored, ServiceRollback.AtScaleOf(stored, version).WithLiveSettingsOf(stored));
 
-    /// <summary>The settings without the defaults that depend on other fields, so that those are computed again.</summary>
+    /// <summary>The settings without the default role, which depends on other fields and is computed again.</summary>
     private static JsonObject ChosenSettings(ServiceDefinition stored)
     {
         var app = AppWriter.WriteSettings(stored);
         if (stored.Task.Role == "*") app.Remove("role");
-        if (stored.Update.DeadlineSeconds == RolloutFields.DefaultDeadline(stored)) app["rollout"]!.AsObject().Remove("deadlineSeconds");
 
         return app;
     }
@@ -109,13 +108,4 @@ internal static class AppUpdate
         HealthChecks =
             [.. next.HealthChecks.Select(one => stored.HealthChecks.FirstOrDefault(old => old == one with { IsFromOutside = false }, one))],
     };
-
-    // With requirePorts, port 0 is answered as its assigned service port. Sending that back must not turn it into a fixed host port.
-    private static ServiceDefinition KeepRandomPorts(ServiceDefinition stored, ServiceDefinition next)
-    {
-        if (stored.Verbatim != AppReader.RequiresPorts) return next;
-        var random = stored.Task.Ports.Where(port => port is { HostPort: 0, ContainerPort: null }).Select(port => port.Port).ToHashSet();
-        var ports = next.Task.Ports.Select(one => one.ContainerPort is null && random.Contains(one.Port) ? one with { HostPort = 0 } : one);
-        return next with { Task = next.Task with { Ports = [.. ports] } };
-    }
 }
