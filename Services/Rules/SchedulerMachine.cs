@@ -198,7 +198,7 @@ internal sealed class SchedulerMachine
         _factsForQueue = facts;
     }
 
-    /// <summary>Phase 2: the queue holds and preempts. It follows all inputs, because one may end a demand or use up a budget.</summary>
+    /// <summary>Phase 2: the queue holds and picks victims. It follows all inputs, because one may end a demand or a budget.</summary>
     private void ReviewHolds(Turn turn)
     {
         if (_factsForQueue is { } facts) Queue.Observe(facts, turn);
@@ -216,9 +216,10 @@ internal sealed class SchedulerMachine
         Services.WithholdRoom(offers);
     }
 
-    /// <summary>Phase 4: the services follow the launches and stops, the queue chooses whom to help, and ended work gives way.</summary>
+    /// <summary>Phase 4: victims stop, the services follow, the queue chooses whom to help, and ended work gives way.</summary>
     private void Settle(Turn turn)
     {
+        Queue.Preempt(turn);
         Services.Plan();
         Queue.Advance(turn);
         _collector.Collect(turn);

@@ -21,6 +21,9 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
     /// <summary>The allocator may go on counting an ended task against its quota for some surveys.</summary>
     private static readonly TimeSpan QuotaLag = TimeSpan.FromSeconds(5);
 
+    /// <summary>The victims that this turn's review has chosen. They die only if its offers do not start their preemptor.</summary>
+    private readonly List<(HoldState Hold, QueuedWork Work, HoldPlan Plan)> _due = [];
+
     public void Review(HoldState hold, QueuedWork work, int tasks, WaitingWork needs, QueueRound round)
     {
         var turn = round.Turn;
@@ -56,9 +59,23 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         var isSettling = FollowVictims(hold, agent, round);
         var mayKill = isInForce && !round.Search.IsOfferedToOthers(agent, record);
         if (isSettling) hold.IdleSince = null;
-        else if (plan.Victims is [_, ..] && mayKill) Preempt(hold, work, plan, turn.Now);
+        else if (plan.Victims is [_, ..] && mayKill) _due.Add((hold, work, plan));
         else if (plan.Victims is [_, ..] || plan.IsFreeNow) EndIfIdle(hold, turn);
         else hold.IdleSince = null;
+    }
+
+    /// <summary>The work has got room without its victims. If it needs more, the next survey plans that anew.</summary>
+    public void SpareVictimsOf(string work) => _due.RemoveAll(one => one.Work.Key == work);
+
+    /// <summary>Stops the victims that are still due, each work's under the guard.</summary>
+    public void Preempt(Action<QueuedWork, Action> guard, DateTimeOffset now)
+    {
+        foreach (var (hold, work, plan) in _due.Where(one => holds.On(one.Hold.AgentId) == one.Hold))
+        {
+            guard(work, () => Preempt(hold, work, plan, now));
+        }
+
+        _due.Clear();
     }
 
     /// <summary>The agents among which <see cref="Place"/> would choose. It books nothing.</summary>

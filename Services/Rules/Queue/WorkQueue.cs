@@ -117,12 +117,16 @@ internal sealed class WorkQueue
         foreach (var (key, count) in offer.Served)
         {
             _waiters.Remove(key);
+            _rules.SpareVictimsOf(key);
             if (Holds.On(offer.AgentId) is not { } hold || hold.Record.Work != key) continue;
 
             if (hold.Record.Tasks > count) Holds.Put(hold, hold.Record with { Tasks = hold.Record.Tasks - count }, turn);
             else Holds.Remove(hold, turn);
         }
     }
+
+    /// <summary>Call this after the offers are matched, because one of them may make a victim needless.</summary>
+    public void Preempt(Turn turn) => _rules.Preempt((work, rule) => Guard(work, turn, rule), turn.Now);
 
     public void Advance(Turn turn)
     {
