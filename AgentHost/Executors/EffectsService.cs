@@ -48,6 +48,16 @@ internal sealed partial class EffectsService(
         return LaunchFailure.FullDisk(settings.WorkDirectory);
     }
 
+    /// <summary>Call this before anything is written for a task, because a helper's secrets and checkpoints need the room too.</summary>
+    public void TendSpareRoom(TaskInfo task)
+    {
+        if (!SpareRoom.Concerns(task)) return;
+
+        var work = settings.WorkDirectory;
+        SpareRoom.Keep(work);
+        if (SpareRoom.IsMeantFor(task) && (_hasBacklog || DiskSpace.LacksRoom(work))) SpareRoom.Release(work);
+    }
+
     /// <exception cref="IOException">A checkpoint failed, and not for lack of space. Nothing else of the group was done.</exception>
     public async Task CarryOut(AgentEffects effects)
     {
@@ -201,7 +211,7 @@ internal sealed partial class EffectsService(
     private void Start(AgentAction.Start start)
     {
         var executor = start.Executor;
-        if (CheckDisk() is { } refusal)
+        if (CheckDisk() is { } refusal && !MayUseSpareRoom(start.Task))
         {
             LogRefused(log, start.Task.TaskId.Value, refusal.Message);
             containers.Refuse(executor.Container, refusal);
@@ -220,6 +230,9 @@ internal sealed partial class EffectsService(
             containers.Refuse(executor.Container, new($"The task could not be started: {e.Message}"));
         }
     }
+
+    /// <summary>A copy may too, because a backup or an export may have stopped it.</summary>
+    private bool MayUseSpareRoom(TaskInfo task) => SpareRoom.Concerns(task) && !_hasBacklog && !DiskSpace.LacksRoom(settings.WorkDirectory);
 
     [LoggerMessage(210, LogLevel.Warning, "Task {TaskId}: 'user' and 'uris' of a check's command have no effect; set them on the task")]
     private static partial void LogCheckFieldsIgnored(ILogger log, string taskId);

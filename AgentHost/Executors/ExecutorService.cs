@@ -117,6 +117,8 @@ internal sealed partial class ExecutorService : IAgentWork, IExecutorCalls, ICon
 
     private void Launch(FrameworkInfo framework, TaskInfo task, ImmutableArray<TaskInfo> others, bool needsRunningExecutor)
     {
+        _effects.TendSpareRoom(task);
+
         // A task that needs a new container is refused when that is to start, so that the executor's end is reported too.
         var refusal = task.Executor is null ? null : _effects.CheckDisk();
         Step((machine, now, effects) =>

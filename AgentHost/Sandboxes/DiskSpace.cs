@@ -11,12 +11,18 @@ internal static class DiskSpace
     // ENOSPC and EDQUOT.
     private const int NoSpace = 28, QuotaExceeded = 122;
 
-    /// <summary>True if the path's file system has no room for another task. One that reports no size is never full.</summary>
-    public static bool IsFull(string path)
+    /// <summary>True if it has no room for another task, apart from what its <see cref="SpareRoom"/> has freed.</summary>
+    public static bool IsFull(string workDirectory) =>
+        LacksRoom(workDirectory, pieces: SpareRoom.Pieces) && LacksRoom(workDirectory, SpareRoom.CountReleased(workDirectory));
+
+    /// <summary>True if a task does not fit beside this many spare pieces. A disk that reports no size has room.</summary>
+    public static bool LacksRoom(string path, int pieces = 0)
     {
         if (FileSystemStatus.Of(path) is not { } disk) return false;
 
-        return (disk.Blocks > 0 && disk.AvailableBytes < MinFreeBytes) || (disk.Inodes > 0 && disk.AvailableInodes < MinFreeInodes);
+        var bytes = MinFreeBytes + (ulong)(pieces * SpareRoom.PieceBytes);
+        var inodes = MinFreeInodes + (ulong)(pieces * SpareRoom.PieceInodes);
+        return (disk.Blocks > 0 && disk.AvailableBytes < bytes) || (disk.Inodes > 0 && disk.AvailableInodes < inodes);
     }
 
     /// <summary>The used part, 0 to 1, of the inodes. It is 0 for a file system that has no fixed number of them.</summary>

@@ -35,7 +35,7 @@ internal sealed record AllocationOrders
     internal bool IsWithheld(string hostname) =>
         !Withheld.IsEmpty && Withheld.BinarySearch(hostname.ToLowerInvariant(), StringComparer.Ordinal) >= 0;
 
-    /// <summary>The IDs of cordoned agents that still offer to the service scheduler. They are not stored.</summary>
+    /// <summary>The IDs of cordoned or sick agents that still offer all to the service scheduler. They are not stored.</summary>
     [Id(12)]
     internal ImmutableArray<string> Opened { get => field.IsDefault ? [] : field; init; }
 
@@ -45,6 +45,8 @@ internal sealed record AllocationOrders
 
     /// <summary>Whether a cordon keeps the agent from every framework.</summary>
     internal bool IsClosed(SlaveId slave, string hostname) => IsCordoned(slave, hostname) && !Opened.Contains(slave.Value);
+
+    internal bool OffersOnlyReservations(SlaveId slave, string hostname) => IsWithheld(hostname) && !Opened.Contains(slave.Value);
 
     internal AllocationOrders WithCordons(IEnumerable<string> cordons) =>
         this with { Cordons = [.. cordons.Order(StringComparer.Ordinal)] };

@@ -131,7 +131,8 @@ internal sealed partial class AllocatorGrain
         }
 
         if (orders.Deactivated.Contains(report.SlaveId) || orders.IsClosed(report.SlaveId, report.Hostname)
-            || (orders.IsWithheld(report.Hostname) && report.Offers.Any(offer => !offer.Resources.Unreserved.IsEmpty)))
+            || (orders.OffersOnlyReservations(report.SlaveId, report.Hostname)
+                && report.Offers.Any(offer => !offer.Resources.Unreserved.IsEmpty)))
         {
             _ = Tell(report.SlaveId, grain => grain.RescindOffers());
         }

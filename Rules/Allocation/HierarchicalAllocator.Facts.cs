@@ -112,7 +112,7 @@ internal sealed partial class HierarchicalAllocator
         slave.Allowed = Allows(slave);
         slave.IsOpened = IsOpened(slave);
         slave.Kept = KeptOn(slave);
-        slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
+        slave.IsWithheld = IsWithheld(slave);
         var before = slave.Held.Count;
         var available = view.Total;
         foreach (var (holder, resources) in view.Shares)
@@ -197,14 +197,14 @@ internal sealed partial class HierarchicalAllocator
     {
         foreach (var slave in _slaveList)
         {
-            if (slave.Allowed != Allows(slave) || slave.IsWithheld != _orders.IsWithheld(slave.Hostname)
+            if (slave.Allowed != Allows(slave) || slave.IsWithheld != IsWithheld(slave)
                 || slave.IsOpened != IsOpened(slave) || slave.Kept != KeptOn(slave))
             {
                 Count(slave, -1);
                 slave.Allowed = Allows(slave);
                 slave.IsOpened = IsOpened(slave);
                 slave.Kept = KeptOn(slave);
-                slave.IsWithheld = _orders.IsWithheld(slave.Hostname);
+                slave.IsWithheld = IsWithheld(slave);
                 Count(slave, 1);
                 Mark(slave);
             }
@@ -214,7 +214,9 @@ internal sealed partial class HierarchicalAllocator
     private bool Allows(AllocationSlave slave) => _whitelist.Allows(slave.Hostname) && !_orders.Deactivated.Contains(slave.Id)
         && !_orders.IsClosed(slave.Id, slave.Hostname);
 
-    private bool IsOpened(AllocationSlave slave) => !_orders.Opened.IsEmpty && _orders.IsCordoned(slave.Id, slave.Hostname);
+    private bool IsWithheld(AllocationSlave slave) => _orders.OffersOnlyReservations(slave.Id, slave.Hostname);
+
+    private bool IsOpened(AllocationSlave slave) => _orders.Opened.Contains(slave.Id.Value);
 
     private Resources KeptOn(AllocationSlave slave) => _orders.Holds.GetValueOrDefault(slave.Id.Value);
 

@@ -162,7 +162,7 @@ internal sealed class SchedulerMachine
         var (ofQueue, holds) = Queue.BeginSurvey();
         var agents = _recovery.Awaited.Union(Services.AgentsToInspect).Union(Volumes.Marks.AgentsToInspect).Union(Jobs.AgentsToInspect)
             .Union(_facts?.Successors(away) ?? []).Union(ofQueue);
-        return _pacing.Begin(query with { Inspect = [.. agents], Opened = Volumes.DrainedAgentsInUse(), Holds = holds }, now);
+        return _pacing.Begin(query with { Inspect = [.. agents], Opened = Volumes.ClosedAgentsInUse(), Holds = holds }, now);
     }
 
     /// <summary>Null means that the masters did not answer.</summary>

@@ -1,11 +1,17 @@
+using System.Text;
 using MesosOrleans.FileTrees;
 using MesosOrleans.VolumeSteps;
+using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.VolumeHelpers;
 
 /// <summary>What every step works with: its order, its volumes, its agent and its temporary files.</summary>
 internal sealed class StepContext(StepOrder order)
 {
+    /// <summary>Its room is taken at once, because a disk that is nearly full may have none at the step's end.</summary>
+    private readonly SafeFileHandle _result =
+        File.OpenHandle(HelperProtocol.ResultFile, FileMode.Create, FileAccess.Write, preallocationSize: HelperProtocol.MaxResultBytes);
+
     public StepOrder Order => order;
 
     public AgentDoor Agent { get; } = new();
@@ -29,7 +35,9 @@ internal sealed class StepContext(StepOrder order)
     {
         if (result.Scratch is null) Scratch.Remove();
 
-        File.WriteAllText(HelperProtocol.ResultFile, StepJson.Write(result));
+        var bytes = Encoding.UTF8.GetBytes(StepJson.Write(result));
+        RandomAccess.Write(_result, bytes, 0);
+        RandomAccess.SetLength(_result, bytes.Length);
     }
 
     private static string Resolve(string path)

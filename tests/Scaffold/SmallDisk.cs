@@ -2,15 +2,15 @@ using System.Diagnostics;
 
 namespace MesosOrleans.Tests.Support;
 
-/// <summary>A file system of 4 MiB and 500 inodes, mounted until it is disposed. Needs root.</summary>
+/// <summary>A small file system, mounted until it is disposed. Needs root.</summary>
 public sealed class SmallDisk : IDisposable
 {
     private readonly string _path;
 
-    public SmallDisk(string path)
+    public SmallDisk(string path, int megabytes = 4, int inodes = 500)
     {
         _path = Directory.CreateDirectory(path).FullName;
-        Run("mount", "-t", "tmpfs", "-o", "size=4m,nr_inodes=500,mode=755", "tmpfs", _path);
+        Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m,nr_inodes={inodes},mode=755", "tmpfs", _path);
     }
 
     /// <summary>Uses up all blocks, or all inodes, with files in a directory on this disk.</summary>

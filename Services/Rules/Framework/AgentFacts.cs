@@ -13,7 +13,7 @@ namespace MesosOrleans.Services;
 /// <param name="Inspect">The agents whose tasks and volumes the scheduler needs.</param>
 internal sealed record AgentQuery(bool ListsAll, bool ReadsQuota, ImmutableArray<string> Inspect)
 {
-    /// <summary>The drained agents that should still offer to the scheduler, sorted.</summary>
+    /// <summary>The drained or sick agents that should still offer to the scheduler, sorted.</summary>
     public ImmutableArray<string> Opened { get; init; } = [];
 
     /// <summary>The stored holds. The allocator must read them again if it has others.</summary>

@@ -167,7 +167,9 @@ internal sealed class FrameworkSession(
 
     private void Add(Offer offer, Turn turn) => _offers[offer.Id] = new(offer, turn.Random)
     {
-        IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now),
+        // A sick machine offers more than its reservations only for the sake of its volumes.
+        IsInMaintenance = AgentDirectory.IsNear(offer.Unavailability, turn.Now)
+            || (state.Agents.IsSick(offer.Hostname) && !offer.Resources.Unreserved.IsEmpty),
         IsKeptWhole = state.Agents.IsKeptWhole(offer.SlaveId.Value),
     };
 

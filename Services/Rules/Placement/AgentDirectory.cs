@@ -72,6 +72,10 @@ internal sealed class AgentDirectory
 
     public bool HasDrains => !_facts.Draining.IsEmpty;
 
+    public bool HasSickMachines => !_facts.Sick.IsEmpty;
+
+    public bool IsSick(string host) => HasSickMachines && _facts.Sick.Contains(host.ToLowerInvariant());
+
     public bool IsDrained(string agent, string host) =>
         !_facts.Draining.IsEmpty && (_facts.Draining.Contains(agent) || _facts.Draining.Contains(host.ToLowerInvariant()));
 

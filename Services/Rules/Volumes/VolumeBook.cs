@@ -70,15 +70,17 @@ internal sealed class VolumeBook : IWorkload
 
     public BackupRecord? BackupsOf(string serviceId) => _table.Find(serviceId)?.Backups;
 
-    /// <summary>The allocator offers nothing of a drained agent, unless the scheduler asks for it.</summary>
-    public ImmutableArray<string> DrainedAgentsInUse()
+    /// <summary>A drained or sick agent offers no room for a helper, unless the scheduler asks for it.</summary>
+    public ImmutableArray<string> ClosedAgentsInUse()
     {
-        if (!_state.Agents.HasDrains) return [];
+        var agents = _state.Agents;
+        if (!agents.HasDrains && !agents.HasSickMachines) return [];
 
-        var reading = _operations.Active.Where(one => one is { State: VolumeOperationState.Running, Request.ReadsVolumes: true });
+        var running = _operations.Active.Where(one => one.State == VolumeOperationState.Running);
+        var reading = running.Where(one => one.Request.ReadsVolumes || one.Request.NeedsOnlyRepository);
         var sources = reading.Select(one => _table.Find(one.Request.ServiceId)?.HolderOf(one.Request.Number)?.Task).OfType<ServiceTask>();
-        var drained = sources.Concat(Marks.Pending).Where(task => _state.Agents.IsDrained(task.AgentId, task.Host));
-        return [.. drained.Select(task => task.AgentId).Distinct().Order(StringComparer.Ordinal)];
+        var closed = sources.Concat(Marks.Pending).Where(task => agents.IsDrained(task.AgentId, task.Host) || agents.IsSick(task.Host));
+        return [.. closed.Select(task => task.AgentId).Distinct().Order(StringComparer.Ordinal)];
     }
 
     public void Restored() => _operations.Active.ToList().ForEach(_rules.Forget);
