@@ -39,6 +39,7 @@ internal static class BenchCommand
             ["exec"] = (ExecBench.Set, ExecBench.Run),
             ["rotation"] = (RotationBench.Set, RotationBench.Run),
             ["move"] = (MoveBench.Set, MoveBench.Run),
+            ["backup"] = (BackupBench.Set, BackupBench.Run),
             ["idle"] = (BenchFlags.Idle, IdleBench.Run),
             ["all"] = (BenchFlags.All, AllBenches.Run),
             ["launches"] = (BenchFlags.Launches, LaunchesBench.Run),
