@@ -71,6 +71,7 @@ mesos_need_for_tests() {
     mesos_need "command -v pebble" "which issues certificates by ACME" pebble
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
     mesos_need "command -v restic && command -v rsync" "which back up and move volumes" restic rsync
+    mesos_need_from_conda "$MESOS_ROOT/artifacts/restic" restic 'restic=0.18.*' "whose latest release is tested beside Debian's"
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
 
@@ -116,18 +117,21 @@ mesos_need_node_for_tests() {
     mesos_need_npm_packages "$1/oidc-provider" oidc-provider@9.17.0 || true
 }
 
-# mesos_need_nomad FOLDER: installs the Nomad that `mesos bench peers` measures into FOLDER.
-mesos_need_nomad() {
-    [ ! -x "$1/bin/nomad" ] || return 0
-    echo "fetching Nomad from conda-forge…"
-    timeout 600 micromamba create -y -q -p "$1" -c conda-forge 'nomad=1.11.*' < /dev/null > /dev/null \
-        || echo "micromamba could not fetch Nomad; mesos bench peers and its test need it" >&2
+# mesos_need_from_conda FOLDER PROGRAM PACKAGE WHY: installs the package into FOLDER, unless that has the program.
+mesos_need_from_conda() {
+    [ ! -x "$1/bin/$2" ] || return 0
+    echo "fetching $3, $4…"
+    timeout 600 micromamba create -y -q -p "$1" -c conda-forge "$3" < /dev/null > /dev/null \
+        || echo "install micromamba, or put $3 at $1/bin/$2; what needs it will fail" >&2
 }
+
+mesos_need_nomad() { mesos_need_from_conda "$1" nomad 'nomad=1.11.*' "which mesos bench peers measures"; }
 
 mesos_need_for_long_tests() {
     mesos_need "/usr/bin/python3 -c 'import marathon'" "which is a client of Marathon's API" python3-marathon
     mesos_need_traefik "$MESOS_ROOT/artifacts/traefik"
     mesos_need_nomad "$MESOS_ROOT/artifacts/nomad"
+    mesos_need_from_conda "$MESOS_ROOT/artifacts/minio" minio minio-server "which is the S3 server of backups"
 }
 
 # mesos_need_proxies FOLDER: installs what `mesos bench router` needs, with traefik in FOLDER.
@@ -138,9 +142,4 @@ mesos_need_proxies() {
 }
 
 # mesos_need_traefik FOLDER: version 2, because version 3 has no Marathon provider.
-mesos_need_traefik() {
-    [ ! -x "$1/bin/traefik" ] || return 0
-    echo "test: fetching traefik 2.11, which routes to a service…"
-    timeout 300 micromamba create -y -q -p "$1" -c conda-forge 'traefik=2.11.*' < /dev/null > /dev/null 2>&1 \
-        || echo "test: install micromamba, or put traefik 2.11 at $1/bin/traefik; without it its test fails" >&2
-}
+mesos_need_traefik() { mesos_need_from_conda "$1" traefik 'traefik=2.11.*' "which routes to a service"; }

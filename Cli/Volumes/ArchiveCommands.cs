@@ -27,7 +27,11 @@ internal static class ArchiveCommands
         if (!Console.IsOutputRedirected) throw new CliException("the archive goes to standard output: add '> FILE'", ExitCodes.BadUsage);
         if (session.Values.Get(Cluster.ClusterFlags.Json)) throw new CliException("an export prints no JSON", ExitCodes.BadUsage);
 
-        var body = new JsonObject { ["stop"] = session.Values.Get(DataCommands.Stop) };
+        var stops = session.Values.Get(DataCommands.Stop);
+        var limit = session.Values.Get(DataCommands.StopLimit);
+        if (limit is not null && !stops) throw new CliException("--stop_limit needs --stop", ExitCodes.BadUsage);
+
+        var body = new JsonObject { ["stop"] = stops, ["stopLimitSeconds"] = limit?.TotalSeconds };
         var watch = await Transfer(session, copy.RouteOf("export"), body, async tunnel =>
         {
             await PortTunnel.Send(Stream.Null, tunnel, moved: null, session.Cancel);

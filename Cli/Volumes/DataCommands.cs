@@ -14,37 +14,37 @@ internal static class DataCommands
     public static readonly Flag<bool> Stop =
         Flag.Bool("stop", false, "Stops the copy while its files are read, which a database needs.").FromCommandLineOnly();
 
-    private static readonly Flag<string?> From =
+    public static readonly Flag<string?> From =
         Flag.Text("from", "Takes the backups of another copy, such as shop/db#0.").FromCommandLineOnly();
+
+    public static readonly Flag<TimeSpan?> StopLimit = Flag.OptionalValue("stop_limit",
+        FlagKinds.Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(49), TimeSpan.FromMinutes(10)),
+        "Gives up if the copy is stopped for longer. The default is 10mins.").FromCommandLineOnly();
 
     private static readonly Flag<string?> Backup =
         Flag.Text("backup", "The ID of the backup, in place of the newest.").FromCommandLineOnly();
 
-    private static readonly Flag<bool> Refresh =
-        Flag.Bool("refresh", false, "Reads the repository, and adds what the cluster's record lacks.").FromCommandLineOnly();
+    private static readonly Flag<string?> To =
+        Flag.Text("to", "The ID of a replaced volume, in place of the last one.").FromCommandLineOnly();
 
     private static readonly Flag<bool> NewRepository =
         Flag.Bool("new_repository", false, "Accepts a repository that lacks the earlier backups, and creates it if need be.")
             .FromCommandLineOnly();
 
-    private static readonly Flag<TimeSpan?> StopLimit = Flag.OptionalValue("stop_limit",
-        FlagKinds.Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(49), TimeSpan.FromMinutes(10)),
-        "Gives the move up if the copy is stopped for longer. The default is 10mins.").FromCommandLineOnly();
-
     private static readonly Flag[] Waits = [ServiceSession.Wait, ServiceSession.Timeout];
 
     public static readonly Command[] All =
     [
-        Verb("export COPY", "Writes a copy's volume to standard output, as a tar archive.", ArchiveCommands.Export, Stop),
+        Verb("export COPY", "Writes a copy's volume to standard output, as a tar archive.", ArchiveCommands.Export, Stop, StopLimit),
         Verb("import COPY [AGENT]", "Gives a copy a new volume, filled from a tar archive on standard input.", ArchiveCommands.Import),
         Verb("backup COPY", "Backs a copy's volume up now, as its definition says.", BackUp, [NewRepository, .. Waits]),
-        Verb("backups SERVICE", "Lists the backups of a service or copy.", ListBackups, Refresh, From),
+        Verb("backups SERVICE", "Lists the backups of a service or copy.", BackupsCommand.Run, BackupsCommand.Refresh, From),
         Verb("verify COPY", "Reads all data of a backup, to prove that it can be restored.", Verify, [Backup, .. Waits]),
         Verb("password SERVICE", "Changes the password of a service's repository and its secret to standard input.", PasswordCommand.Run),
         Verb("restore COPY [AGENT]", "Gives a copy a new volume, filled from a backup.", Restore, [From, Backup, .. Waits]),
         Verb("move COPY [AGENT]", "Moves a copy with its volume to another agent.", Move, [StopLimit, .. Waits]),
         Verb("revert COPY", "Returns a copy to the volume that it had before its last restore, import, move or revert.",
-            session => Start(session, "revert", []), Waits),
+            session => Start(session, "revert", new() { ["volume"] = session.Values.Get(To) }), [To, .. Waits]),
         Verb("operations [SERVICE]", "Lists recent exports, imports, backups, restores and moves.", ListOperations),
         Verb("cancel OPERATION", "Ends an operation. The copy keeps its volume.", Cancel),
     ];
@@ -61,12 +61,12 @@ internal static class DataCommands
     public static void PrintOutcome(ServiceSession session, VolumeOperationAnswer ended, OperationWatch watch) =>
         session.Print(TerminalText.Escape(ended.Describe()) + "\n", watch.Json);
 
+    public static string TimeOf(DateTimeOffset? time) => time is { } at ? $"{at.UtcDateTime:u}" : "-";
+
+    public static string? FromOf(ServiceSession session) => session.Values.Get(From) is { } text ? $"{CopyName.ParseWhole(text)}" : null;
+
     private static Command Verb(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] flags) =>
         ServiceSession.Command("volumes", usage, summary, run, ArgumentKind.Services, flags);
-
-    private static string TimeOf(DateTimeOffset? time) => time is { } at ? $"{at.UtcDateTime:u}" : "-";
-
-    private static string? FromOf(ServiceSession session) => session.Values.Get(From) is { } text ? $"{CopyName.ParseWhole(text)}" : null;
 
     private static Task BackUp(ServiceSession session) =>
         Start(session, "backup", new() { ["newRepository"] = session.Values.Get(NewRepository) });
@@ -95,47 +95,6 @@ internal static class DataCommands
         ServiceSession.Report($"The {kind} goes on if you leave. 'mesos volumes cancel {started.Id}' ends it.");
         var watch = new OperationWatch(session, started);
         PrintOutcome(session, await watch.Success(), watch);
-    }
-
-    private static async Task ListBackups(ServiceSession session)
-    {
-        var copy = CopyName.Parse(session.Values.Positional[0]);
-        var readsRepository = session.Values.Get(Refresh) || session.Values.IsGiven(From);
-        var backups = readsRepository ? await ReadRepository(session, copy) : await ReadRemembered(session, copy);
-        string[] headers = ["COPY", "ID", "TIME", "STATE", "MB", "CHECKED", "READ", "OF"];
-        var table = TextTable.Of(headers, backups.Select(one => CellsOf(one, backups)));
-        var json = System.Text.Json.JsonSerializer.Serialize(backups, ApiJson.Of<BackupAnswer[]>());
-        var none = readsRepository ? "The repository has none.\n" : "No backups are known. --refresh reads the repository.\n";
-        session.Print(backups is [] ? none : table.Render(), json);
-    }
-
-    private static string[] CellsOf(BackupAnswer backup, BackupAnswer[] newestFirst) =>
-    [
-        backup.Copy, backup.Id, TimeOf(backup.Time), backup.State ?? "-", backup.Bytes is { } bytes ? $"{bytes / 1048576.0:0.0}" : "-",
-        TimeOf(backup.CheckedAt), TimeOf(backup.ReadAt), OriginOf(backup, newestFirst),
-    ];
-
-    private static string OriginOf(BackupAnswer backup, BackupAnswer[] newestFirst)
-    {
-        if (backup.OtherCluster is not null) return "another cluster";
-
-        var newest = newestFirst.First(one => one.Copy == backup.Copy && one.OtherCluster is null);
-        return backup.Volume == newest.Volume ? "-" : "an earlier volume";
-    }
-
-    private static async Task<BackupAnswer[]> ReadRemembered(ServiceSession session, CopyName copy)
-    {
-        var list = await session.Read<BackupList>($"volume-backups/{ServiceSession.RouteOf(copy.Service)}");
-        return [.. list.Backups.Where(one => copy.Number is null || one.Copy == $"{copy}")];
-    }
-
-    private static async Task<BackupAnswer[]> ReadRepository(ServiceSession session, CopyName copy)
-    {
-        if (copy.Number is null) throw new CliException($"the repository is read for one copy: name it, as in {copy}", ExitCodes.BadUsage);
-
-        var answer = await session.Send(HttpMethod.Post, copy.RouteOf("list"), new JsonObject { ["from"] = FromOf(session) });
-        var ended = await new OperationWatch(session, answer.Read<VolumeOperationAnswer>()).Success();
-        return ended.Backups ?? [];
     }
 
     private static async Task ListOperations(ServiceSession session)

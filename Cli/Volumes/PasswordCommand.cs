@@ -2,53 +2,31 @@ using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Security;
 using MesosOrleans.Cli.Services;
+using MesosOrleans.Cli.Transport;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Volumes;
 
 /// <summary>
-/// <c>mesos volumes password</c>. It changes the password in every repository that the secret opens, and only then the secret. The new
-/// value waits in a secret of its own meanwhile, so an interrupted change loses nothing, and can be repeated.
+/// <c>mesos volumes password</c>. It adds the new key to every repository that the secret opens, changes the secret, and only then removes
+/// the former key. The secret therefore opens them at every moment, and an interrupted change can be repeated.
 /// </summary>
-internal static class PasswordCommand
+internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secret)
 {
     private const int MaxPasswordBytes = 1024;
-    private const string Suffix = ".next";
+
+    /// <summary>A helper gets a password only as a secret, so the new one waits under this name.</summary>
+    private string Next => $"{secret.Name}.next";
+
+    /// <summary>The former values stay, because the repository of a removed service opens with no other.</summary>
+    private string FormerPrefix => $"{secret.Name}.until-";
 
     public static async Task Run(ServiceSession session)
     {
         var secret = await FindSecret(session, CopyName.Parse(session.Values.Positional[0]).Service);
         var password = new SecretRequest(HiddenInput.Read("New password", MaxPasswordBytes));
-        var next = secret.Name + Suffix;
-        await session.Submit(HttpMethod.Put, RouteOf(next, secret.Role), password);
-        foreach (var service in secret.Unlocks!)
-        {
-            await Change(session, service, next, removesFormer: false);
-        }
-
-        List<string> warnings = [];
-        foreach (var service in secret.Unlocks!)
-        {
-            try
-            {
-                await Change(session, service, next, removesFormer: true);
-            }
-            catch (CliException e)
-            {
-                warnings.Add($"the former password still opens the repository of {service}: {e.Message}");
-            }
-        }
-
-        var answer = await session.Submit(HttpMethod.Put, RouteOf(secret.Name, secret.Role) + "&force=true", password);
-        await session.Send(HttpMethod.Delete, RouteOf(next, secret.Role));
-        var users = string.Join(", ", secret.Unlocks!.Select(id => id.TrimStart('/')));
-        var text = $"The backups of {users} have the new password, and so has the secret {secret.Name}. Keep a copy outside the cluster.";
-        text += " Keep the former one too if a removed service's backups have it.";
-        session.Print(TerminalText.Escape(text) + "\n", answer.Text);
-        if (warnings is [_, ..]) throw new CliException(string.Join('\n', warnings));
+        await new PasswordCommand(session, secret).Change(password);
     }
-
-    private static string RouteOf(string name, string role) => $"secrets/{ServiceSession.RouteOf(name)}?role={Uri.EscapeDataString(role)}";
 
     private static async Task<SecretAnswer> FindSecret(ServiceSession session, string service)
     {
@@ -59,10 +37,77 @@ internal static class PasswordCommand
             ?? throw new CliException($"you cannot see the secret with the password of {service}");
     }
 
-    private static async Task Change(ServiceSession session, string service, string next, bool removesFormer)
+    private async Task Change(SecretRequest password)
     {
-        var body = new JsonObject { ["secret"] = next, ["removeFormer"] = removesFormer };
+        await session.Submit(HttpMethod.Put, RouteOf(Next), password);
+        var answer = await AddAndSwitch(password);
+        await session.Send(HttpMethod.Delete, RouteOf(Next));
+
+        var secrets = await session.Read<SecretAnswer[]>("secrets");
+        var formers = secrets.Where(one => one.Role == secret.Role && one.Name.StartsWith(FormerPrefix, StringComparison.Ordinal)).ToList();
+        List<string> failures = [];
+        foreach (var former in formers)
+        {
+            failures.AddRange(await RemoveKeys(secret.Unlocks!, former.Name));
+        }
+
+        var users = string.Join(", ", secret.Unlocks!.Select(id => id.TrimStart('/')));
+        var text = $"The backups of {users} have the new password, and so has the secret {secret.Name}. Keep a copy outside the cluster.";
+        if (formers is [.., var last]) text += $" The secret {last.Name} has the former one, for the backups of removed services.";
+
+        session.Print(TerminalText.Escape(text) + "\n", answer.Text);
+        if (failures is [_, ..]) throw new CliException(string.Join('\n', failures));
+    }
+
+    /// <summary>If this fails, it takes back the keys that it has added.</summary>
+    private async Task<SiloAnswer> AddAndSwitch(SecretRequest password)
+    {
+        List<string> changed = [];
+        try
+        {
+            foreach (var service in secret.Unlocks!)
+            {
+                await ChangeKey(service, Next, removes: false);
+                changed.Add(service);
+            }
+
+            var former = $"{FormerPrefix}{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss}";
+            return await session.Submit(HttpMethod.Put, $"{RouteOf(secret.Name)}&keepAs={Uri.EscapeDataString(former)}", password);
+        }
+        catch (CliException e)
+        {
+            var failures = await RemoveKeys(changed, Next);
+            if (failures is []) await session.Send(HttpMethod.Delete, RouteOf(Next));
+
+            throw new CliException(string.Join('\n', failures.Prepend(e.Message)));
+        }
+    }
+
+    /// <summary>Returns a line for each repository that keeps the key.</summary>
+    private async Task<List<string>> RemoveKeys(IEnumerable<string> services, string password)
+    {
+        List<string> failures = [];
+        foreach (var service in services)
+        {
+            try
+            {
+                await ChangeKey(service, password, removes: true);
+            }
+            catch (CliException e)
+            {
+                failures.Add($"the secret {password} may still open the repository of {service.TrimStart('/')}: {e.Message}");
+            }
+        }
+
+        return failures;
+    }
+
+    private async Task ChangeKey(string service, string password, bool removes)
+    {
+        var body = new JsonObject { ["secret"] = password, ["remove"] = removes };
         var answer = await session.Send(HttpMethod.Post, new CopyName(service.TrimStart('/'), 0).RouteOf("password"), body);
         await new OperationWatch(session, answer.Read<VolumeOperationAnswer>()).Success();
     }
+
+    private string RouteOf(string name) => $"secrets/{ServiceSession.RouteOf(name)}?role={Uri.EscapeDataString(secret.Role)}";
 }

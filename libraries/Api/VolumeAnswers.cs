@@ -77,5 +77,6 @@ internal sealed record BackupAnswer(string Copy, string Id, DateTimeOffset Time)
     public string? OtherCluster { get; init; }
 }
 
-/// <summary>The backups in the cluster's record, newest first.</summary>
-internal sealed record BackupList([property: JsonRequired] BackupAnswer[] Backups);
+/// <param name="Backups">Those in the cluster's record, newest first.</param>
+/// <param name="Volumes">The <see cref="BackupAnswer.Volume"/> that each copy has now.</param>
+internal sealed record BackupList([property: JsonRequired] BackupAnswer[] Backups, Dictionary<string, string> Volumes);

@@ -21,8 +21,8 @@ internal static class HelperProtocol
     /// <summary>The agent sets this to the ID of its cluster.</summary>
     public const string ClusterVariable = "MESOS_CLUSTER_ID";
 
-    /// <summary>The password that a change of the repository's password adds.</summary>
-    public const string NewPasswordVariable = "MESOS_NEW_PASSWORD";
+    /// <summary>The password whose key is added to the repository, or removed from it.</summary>
+    public const string OtherPasswordVariable = "MESOS_OTHER_PASSWORD";
 
     /// <summary>After the answer, the connection leads to the command line or to the other helper of a move.</summary>
     public const string Stream = "stream";

@@ -36,6 +36,11 @@ internal static partial class ResticOutput
     /// <summary>restic would ask again for minutes, although an append-only repository never agrees.</summary>
     public static bool IsRefusedDeletion(string line) => RefusedDeletion.IsMatch(line);
 
+    public static bool IsFailedRemoval(string line) => line.StartsWith("Remove(", StringComparison.Ordinal);
+
+    /// <summary>The files that the check of restic 0.17 or later advises to repair, if the line has that advice.</summary>
+    public static string[] PacksToRepair(string line) => line.Split(' ') is ["restic", "repair", "packs", .. var ids] ? ids : [];
+
     /// <summary>restic would ask again for minutes, although the file is gone.</summary>
     public static bool IsMissingFile(string line) => MissingFile.IsMatch(line);
 

@@ -50,8 +50,8 @@ internal sealed record StepOrder
 
     public double MemoryMegabytes { get; init; }
 
-    /// <summary>A change of the password takes the former one away.</summary>
-    public bool RemovesFormerKey { get; init; }
+    /// <summary>The other password's key is removed, and not added.</summary>
+    public bool RemovesKey { get; init; }
 }
 
 /// <summary>What a snapshot's tags say of its place among the others.</summary>

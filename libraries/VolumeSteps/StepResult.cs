@@ -24,6 +24,9 @@ internal sealed record StepResult
     /// <summary>Why the snapshot cannot be restored, although the repository answers.</summary>
     public string? Loss { get; init; }
 
+    /// <summary>Why the backup's <c>after</c> command has failed. The agent adds this.</summary>
+    public string? AfterFailure { get; init; }
+
     /// <summary>Why old snapshots stay, if that is no fault.</summary>
     public string? Deferral { get; init; }
 }

@@ -72,14 +72,13 @@ internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachme
         if (Find(sandbox.Container) is not var (framework, helper)) return (end, errors);
 
         var isSuccess = !end.IsLimitation && end.Exit.ExitCode == 0;
-        if (await RunAfter(framework, helper.Hooks) is { } failure && isSuccess)
-        {
-            return (end with { IsLimitation = true, Message = failure }, null);
-        }
+        var afterFailure = await RunAfter(framework, helper.Hooks);
+        if (!isSuccess) return (end, OutputFileStore.Tail(sandbox.Errors, 0, MaxErrorBytes));
 
-        return isSuccess
-            ? (end, OutputFileStore.Tail(Path.Combine(sandbox.Directory, HelperProtocol.ResultFile), 0, HelperProtocol.MaxResultBytes))
-            : (end, OutputFileStore.Tail(sandbox.Errors, 0, MaxErrorBytes));
+        var output = OutputFileStore.Tail(Path.Combine(sandbox.Directory, HelperProtocol.ResultFile), 0, HelperProtocol.MaxResultBytes);
+        return afterFailure is not null && StepJson.Read<StepResult>(output ?? "") is { } result
+            ? (end, StepJson.Write(result with { AfterFailure = afterFailure }))
+            : (end, output);
     }
 
     /// <summary>The last word of the task's command names the work, and the program is always the agent's own.</summary>

@@ -157,4 +157,8 @@ internal sealed record BackupHealth(
     /// <summary>A failure of a trial restore, or of the removal of old backups.</summary>
     [Id(7)]
     public string? Warning { get; init; }
+
+    /// <summary>The name of the copy's present volume in its backups.</summary>
+    [Id(8)]
+    public required string Series { get; init; }
 }

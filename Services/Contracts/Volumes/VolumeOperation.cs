@@ -86,7 +86,7 @@ internal sealed record VolumeRequest(
     [Id(12)]
     public bool IsNewRepository { get; init; }
 
-    /// <summary>The longest stop of a move. Null is the default.</summary>
+    /// <summary>The longest stop of a move or an export. Null is the default.</summary>
     [Id(13)]
     public double? StopLimitSeconds { get; init; }
 
@@ -94,9 +94,9 @@ internal sealed record VolumeRequest(
     [Id(14)]
     public string? FormerInstance { get; init; }
 
-    /// <summary>A change of the password takes the former one away.</summary>
+    /// <summary>The other password's key is removed, and not added.</summary>
     [Id(15)]
-    public bool RemovesFormerKey { get; init; }
+    public bool RemovesKey { get; init; }
 
     /// <summary>The copy whose backups are meant.</summary>
     public (string ServiceId, int Number) Subject => From?.Split('#') is [var id, var number]
@@ -223,6 +223,10 @@ internal sealed record VolumeOperation
     /// <summary>How long a backup has kept its copy stopped.</summary>
     [Id(28)]
     public TimeSpan? StoppedFor { get; init; }
+
+    /// <summary>Why <c>after</c> has failed. The backup is checked and kept all the same.</summary>
+    [Id(29)]
+    public string? AfterFailure { get; init; }
 
     public VolumeStep? Step => Steps.IsEmpty ? null : Steps[0];
 }

@@ -12,7 +12,7 @@ internal static class BackupCatalog
     /// <summary>The snapshots of this many failed backups are still found and removed.</summary>
     private const int FailuresKept = 50;
 
-    private const int MaxTextLength = 255;
+    private const int MaxTextLength = 255, MaxFailureLength = 2000;
 
     /// <summary>The name of a volume in its backups. A move keeps it, and any other new volume begins a series of its own.</summary>
     public static string SeriesOf(CopyBackups known, string instance) => known.MovedTo == instance ? known.Series! : instance;
@@ -22,7 +22,7 @@ internal static class BackupCatalog
     /// </summary>
     public static bool IsWellFormed(StepResult result) =>
         result.Snapshots.Length <= Snapshot.MaxListed && result.Snapshots.All(IsWellFormed) && !result.Damage.Contains(null)
-        && (result.DraftId is null || IsId(result.DraftId));
+        && (result.DraftId is null || IsId(result.DraftId)) && result.AfterFailure is not { Length: > MaxFailureLength };
 
     public static BackupEntry EntryOf(Snapshot snapshot) => new(snapshot.Id, snapshot.Time)
     {
@@ -82,11 +82,17 @@ internal static class BackupCatalog
         return WithEntries(known, known.Entries.Select(one => expired.Contains(one) ? one with { State = BackupState.Expired } : one));
     }
 
-    public static CopyBackups Failed(CopyBackups known, string operation) => known with
+    /// <summary>The snapshot of a failed operation is no backup, unless it has passed its check.</summary>
+    public static CopyBackups Failed(CopyBackups known, string operation)
     {
-        FailedOperations = [.. known.FailedOperations.Append(operation).TakeLast(FailuresKept)],
-        Entries = known.Entries.RemoveAll(entry => entry.Operation == operation && entry.State == BackupState.Unchecked),
-    };
+        if (known.Entries.Any(entry => entry.Operation == operation && entry.State == BackupState.Good)) return known;
+
+        return known with
+        {
+            FailedOperations = [.. known.FailedOperations.Append(operation).TakeLast(FailuresKept)],
+            Entries = known.Entries.RemoveAll(entry => entry.Operation == operation && entry.State == BackupState.Unchecked),
+        };
+    }
 
     private static CopyBackups Doubt(CopyBackups known) => known with
     {

@@ -35,8 +35,8 @@ internal static class HelperTasks
         };
     }
 
-    public static BackupPolicy WithNewPassword(BackupPolicy policy, string secret) =>
-        policy with { SecretEnv = policy.SecretEnv.Add(new(HelperProtocol.NewPasswordVariable, secret)) };
+    public static BackupPolicy WithOtherPassword(BackupPolicy policy, string secret) =>
+        policy with { SecretEnv = policy.SecretEnv.Add(new(HelperProtocol.OtherPasswordVariable, secret)) };
 
     /// <summary>Where the helper finds a volume in its sandbox, whether the task holds or borrows it.</summary>
     public static string PlaceOf(int index) => $".volumes/{index}";

@@ -46,7 +46,7 @@ internal sealed class OperationDeadlines(ServiceTable table, OperationTable oper
 
         if (!(StopEndOf(operation) <= table.Now)) return $"It has passed its time limit while {step}. Raise backup.timeLimitSeconds.";
 
-        var setting = operation.Request.Kind == VolumeOperationKind.Move ? "--stop_limit" : "backup.stopLimitSeconds";
+        var setting = operation.Request.Kind == VolumeOperationKind.Backup ? "backup.stopLimitSeconds" : "--stop_limit";
         var seconds = StopLimitOf(operation).TotalSeconds;
         return $"The copy has been stopped for over {seconds} s while {step}, so it starts again. Raise {setting}.";
     }
@@ -67,13 +67,12 @@ internal sealed class OperationDeadlines(ServiceTable table, OperationTable oper
     /// <summary>The limit begins after the copy's grace period. A copy that did not run has nothing to lose by a long stop.</summary>
     private DateTimeOffset? StopEndOf(VolumeOperation operation)
     {
-        if (operation is not { Step: VolumeStep.Save or VolumeStep.CopyFinal, Source.State: TaskState.Running }) return null;
+        if (operation.Step is not (VolumeStep.Save or VolumeStep.CopyFinal or VolumeStep.Export)) return null;
+        if (operation.Source?.State != TaskState.Running) return null;
         if ((operation.PausedAt ?? operation.HeldAt) is not { } since) return null;
 
         var grace = Seconds.Of(table.Find(operation.Request.ServiceId)?.Definition.Task.KillGracePeriodSeconds ?? 0);
-
-        // After a failover, the helper's success may still be on its way.
-        return new[] { since + grace + StopLimitOf(operation), _excusedAt + KillTimeout }.Max();
+        return since + grace + StopLimitOf(operation);
     }
 
     private DateTimeOffset Excused(DateTimeOffset since) => new[] { since, _excusedAt }.Max();

@@ -35,8 +35,8 @@ internal sealed class StepOrders(BackupRules backups, StepOutcomes outcomes)
             Name = request.From ?? request.CopyName,
             SourceTop =
                 request.Subject.ServiceId.EndsWith(GroupVolumes.Suffix, StringComparison.Ordinal) ? SharedMount.DataDirectory : null,
-            MayCreateRepository =
-                operation.Step == VolumeStep.Prepare && (request.IsNewRepository || backups.MayCreateRepository(operation)),
+            MayCreateRepository = operation.Step is VolumeStep.Prepare or VolumeStep.Password
+                && (request.IsNewRepository || backups.MayCreateRepository(operation)),
             KnownIds = request.IsNewRepository ? [] : [.. recorded.Select(entry => entry.Id).TakeLast(KnownIdsSent)],
             SendsDraft = operation.Step == VolumeStep.Prepare ? policy.StopsCopy && isRunning : operation.Draft is not null,
             StopsCopy = operation.HeldAt is not null,
@@ -48,7 +48,7 @@ internal sealed class StepOrders(BackupRules backups, StepOutcomes outcomes)
             Expired = [.. known.Entries.Where(entry => entry.State == BackupState.Expired).Select(entry => entry.Id)],
             LockWaitSeconds = LockWaitOf(operation).TotalSeconds,
             MemoryMegabytes = policy.Mem,
-            RemovesFormerKey = request.RemovesFormerKey,
+            RemovesKey = request.RemovesKey,
         };
     }
 

@@ -99,7 +99,7 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
             return new(operation, "The helper has named no snapshot.");
 
         var backup = label with { Id = saved.Id, Time = operation.StepSince, Volumes = BackupCatalog.EntryOf(saved).Volumes };
-        return new(operation with { Backup = backup });
+        return new(operation with { Backup = backup, AfterFailure = result.AfterFailure });
     }
 
     private StepOutcome Checked(VolumeOperation operation, StepResult result)
@@ -109,8 +109,11 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
         if (result.Loss is { } loss)
         {
             return new(operation, $"The repository has lost data that this backup needs: {loss.TrimEnd('.')}. "
-                + "If the next backup cannot replace that data, use a new repository.");
+                + "The next backup replaces it. If that fails too, install restic 0.17 or later on the agent, or use a new repository.");
         }
+
+        // It may be what makes the files consistent, so this backup pushes out no other.
+        if (operation.AfterFailure is { } failure) return new(operation, $"Backup {backup.Id} is saved, but {failure}");
 
         // The service may have got another 'keep' since the request.
         var policy = table.Find(operation.Request.ServiceId)?.Definition.Backup;

@@ -19,11 +19,11 @@ internal sealed class VolumeRequests(
         if (Validate(request, service, copy) is { } error) return VolumeResult.Refused(ServiceRefusal.Invalid, error);
         if (FindObstacle(request) is { } obstacle) return VolumeResult.Refused(ServiceRefusal.Locked, obstacle);
         if (request.Kind == VolumeOperationKind.Revert) return Revert(request, service);
-        if (request.RemovesFormerKey && SharesRepository(service))
+        if (request.RemovesKey && SharesRepository(service))
         {
             return VolumeResult.Refused(ServiceRefusal.Locked,
                 "Another service uses this repository with another secret, which may have the "
-                + "same password. Remove the former key with 'restic key remove' once that service has its own");
+                + "same password. Remove the key with 'restic key remove' once that service has its own");
         }
 
         if (request.FillsVolumes && !request.ReadsVolumes) CancelBackups(request);
@@ -93,12 +93,13 @@ internal sealed class VolumeRequests(
     private VolumeResult Revert(VolumeRequest request, ServiceState service)
     {
         // The volume of an earlier service with this name may be another team's.
-        var former = switches.FindFormer(service, request.Number);
+        var former = switches.FindFormer(service, request.Number, request.FormerInstance);
         var owner = former?.OwnDefinition!.Task;
         if (former is null || former.Task.Role != service.Definition.Task.Role
             || access.RefusalForStored(request.Principal, owner!, hasVolumes: true) is not null)
         {
-            return VolumeResult.Refused(ServiceRefusal.Invalid, $"{request.CopyName} has no former volume: 'mesos volumes' lists them");
+            var wanted = $"former volume {request.FormerInstance}".TrimEnd();
+            return VolumeResult.Refused(ServiceRefusal.Invalid, $"{request.CopyName} has no {wanted}: 'mesos volumes' lists them");
         }
 
         var paths = former.OwnDefinition!.Volumes.Select(volume => volume.ContainerPath);

@@ -16,9 +16,9 @@ internal sealed class VolumeSwitch(SchedulerState state, VolumeMarks marks, Stop
         return CopiesOf(operation).Concat(mounting.Where(copy => GroupVolumes.HoldersOf(Work.Of(copy.Definition)).Contains(service.Id)));
     }
 
-    /// <summary>The volumes that a copy had last before its present ones, or null.</summary>
-    public CopyRecord? FindFormer(ServiceState service, int number) => state.Orphans.All
-        .Where(orphan => orphan.IsSuperseded && orphan.Task.Index == number)
+    /// <summary>A copy's replaced volumes with that instance ID, or else its last ones. Null if there are none.</summary>
+    public CopyRecord? FindFormer(ServiceState service, int number, string? instance) => state.Orphans.All
+        .Where(orphan => orphan.IsSuperseded && orphan.Task.Index == number && (instance is null || instance == orphan.Task.InstanceId))
         .Where(orphan => Tasks.TaskIds.IsInstanceOf(orphan.Task.InstanceId, service.Id))
         .Where(orphan => !state.Releases.Destroys(orphan.Task.InstanceId)).MaxBy(orphan => (orphan.EndedAt, orphan.Task.StagedAt));
 

@@ -52,11 +52,14 @@ internal sealed class VolumeRoutes(MarathonRequest request)
         request.RefuseUnreadParameters();
         if (request.IsChange || request.Parts is []) throw request.NoRoute();
 
-        var service = await Service(IdOf(request.Parts));
+        var status = await Status(IdOf(request.Parts));
+        var service = status.Definition;
         if (service.Backup is null) throw NoPolicy(service);
 
         var record = await _scheduler.Ask(_ => _volumes.ReadBackups(service.Id));
-        return Json(new BackupList(VolumeAnswers.Of(service.Id, record)));
+        var volumes = status.Backups.DistinctBy(copy => copy.Number)
+            .ToDictionary(copy => $"{service.Id[1..]}#{copy.Number}", copy => copy.Series);
+        return Json(new BackupList(VolumeAnswers.Of(service.Id, record), volumes));
     }
 
     private static string IdOf(string[] parts) => ServiceIds.Root + string.Join('/', parts);
@@ -72,7 +75,7 @@ internal sealed class VolumeRoutes(MarathonRequest request)
         : throw MarathonException.Of(result.Refusal, result.Message!);
 
     /// <summary>Only the fields that the kind can use are known.</summary>
-    private static (VolumeRequest Request, string? NewPasswordSecret) ReadOptions(VolumeRequest plain, JsonNode? body)
+    private static (VolumeRequest Request, string? OtherPasswordSecret) ReadOptions(VolumeRequest plain, JsonNode? body)
     {
         var errors = new FieldErrors();
         var fields = new JsonFields(body ?? new JsonObject(), "", errors);
@@ -86,8 +89,10 @@ internal sealed class VolumeRoutes(MarathonRequest request)
             From = kind is VolumeOperationKind.Restore or VolumeOperationKind.List ? ReadFrom(fields, plain) : null,
             Backup = kind is VolumeOperationKind.Restore or VolumeOperationKind.Verify ? fields.NonEmptyText("backup") : null,
             IsNewRepository = kind == VolumeOperationKind.Backup && fields.Bool("newRepository") is true,
-            StopLimitSeconds = kind == VolumeOperationKind.Move ? fields.Number("stopLimitSeconds", min: 1) : null,
-            RemovesFormerKey = kind == VolumeOperationKind.Password && fields.Bool("removeFormer") is true,
+            StopLimitSeconds =
+                kind is VolumeOperationKind.Move or VolumeOperationKind.Export ? fields.Number("stopLimitSeconds", min: 1) : null,
+            RemovesKey = kind == VolumeOperationKind.Password && fields.Bool("remove") is true,
+            FormerInstance = kind == VolumeOperationKind.Revert ? fields.NonEmptyText("volume")?.Split('#')[0] : null,
         };
         fields.Check(IsHex(result.TokenHash, 64, 64), "tokenHash", "must be the token's SHA-256, in lower-case hexadecimal digits");
         fields.Check(IsHex(result.Backup, 8, 64), "backup", "must be an ID from 'mesos volumes backups'");
@@ -109,8 +114,10 @@ internal sealed class VolumeRoutes(MarathonRequest request)
         return text == plain.CopyName ? null : text;
     }
 
-    private async Task<ServiceDefinition> Service(string id) =>
-        (await _scheduler.Read(id)).Services is [var found] ? found.Definition : throw ApiException.NotFound("Service", id);
+    private async Task<ServiceStatus> Status(string id) =>
+        (await _scheduler.Read(id)).Services is [var found] ? found : throw ApiException.NotFound("Service", id);
+
+    private async Task<ServiceDefinition> Service(string id) => (await Status(id)).Definition;
 
     private async Task<VolumeOperationList> List(string? name)
     {
@@ -138,14 +145,14 @@ internal sealed class VolumeRoutes(MarathonRequest request)
 
         var bytes = await request.Http.ReadBytes();
         var body = bytes.Length == 0 ? null : MarathonJson.Parse(bytes);
-        var (wanted, newPassword) = ReadOptions(new(kind, id, copy) { Principal = request.Principal }, body);
+        var (wanted, otherPassword) = ReadOptions(new(kind, id, copy) { Principal = request.Principal }, body);
         var service = await Service(id);
         if (_access.Refusal(request.Principal, service.Task, hasVolumes: true) is { } denial) throw new MarathonException(403, denial);
         if (wanted.AgentId is { } agent) await DemandAgent(agent);
 
         var usesRepository = wanted.NeedsOnlyRepository || kind is VolumeOperationKind.Backup or VolumeOperationKind.Restore;
         var policy = usesRepository ? await PolicyOf(service, wanted.From) : null;
-        wanted = wanted with { Policy = newPassword is null ? policy : HelperTasks.WithNewPassword(policy!, newPassword) };
+        wanted = wanted with { Policy = otherPassword is null ? policy : HelperTasks.WithOtherPassword(policy!, otherPassword) };
         var helper = HelperTasks.TemplateOf(service.Task, wanted.Policy);
         await request.Service<SecretUse>().Validate(request.Principal, id, helper);
         var refusals = await request.Service<SubmissionGate>().Judge([(id, helper)]);

@@ -25,6 +25,7 @@ internal sealed class SecretRoutes(
         var role = request.Method == "POST" ? null : request.Value("role");
         var isCheckOnly = request is { Method: "PUT", Parts: [_, ..] } && request.IsCheckOnly;
         var isForced = request.Method == "PUT" && request.Flag("force");
+        var keptName = request is { Method: "PUT", Parts: [_, ..] } && !isCheckOnly ? request.Value("keepAs") : null;
         var name = string.Join('/', request.Parts);
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
@@ -32,6 +33,7 @@ internal sealed class SecretRoutes(
             ("GET", []) => ApiRequest.Json(await Describe(await store.Refresh(), secret =>
                 (role ?? secret.Role) == secret.Role && acls.WouldAllow(AclAction.ViewRoles, request.Principal, secret.Role))),
             ("PUT", []) => ApiRequest.Json(await Set(await ReadBatch(role), isForced)),
+            ("PUT", _) when keptName is not null => ApiRequest.Json(await ChangePassword(Named(role, name), Named(role, keptName))),
             ("PUT", _) => ApiRequest.Json(await SetOne(Named(role, name), isCheckOnly, isForced)),
             ("DELETE", [_, ..]) => ApiRequest.Json(await Remove(Named(role, name))),
             ("POST", ["rotate-key"]) => ApiRequest.Json(await RotateKey()),
@@ -67,6 +69,23 @@ internal sealed class SecretRoutes(
         await Validate(given, isForced);
         var stored = await Describe(await store.Refresh(), one => one.Key == secret.Key);
         return stored.FirstOrDefault() ?? new(secret.Name, secret.Role, DateTimeOffset.UnixEpoch, [], [], null);
+    }
+
+    /// <summary>Replaces a password of backups, and keeps its former value as a new secret in the same write.</summary>
+    private async Task<SecretAnswer> ChangePassword(StoredSecret secret, StoredSecret kept)
+    {
+        var value = (await request.Http.ReadBody<SecretRequest>()).Value;
+        var catalog = await store.Refresh();
+        var users = (await Users(catalog))[secret.Key].Where(one => one.Kind == Password).ToList();
+        if (users is []) throw new ApiException(409, $"Secret '{secret.Name}' is no password of backups");
+        if (users.Exists(one => !one.IsShown)) throw new ApiException(409, $"Secret '{secret.Name}' also opens another owner's backups");
+        if (catalog.Secrets.ContainsKey(kept.Key)) throw new ApiException(409, $"Secret '{kept.Name}' exists already");
+
+        List<SecretUpdate> values = [new(secret, value)];
+        var former = catalog.Decrypt(catalog.Secrets[secret.Key]).Value;
+        if (former is not null && !former.AsSpan().SequenceEqual(value)) values.Add(new(kept, former));
+
+        return (await Set(values, isForced: true)).Single(one => one.Name == secret.Name);
     }
 
     private async Task<SecretAnswer[]> Set(List<SecretUpdate> values, bool isForced)

@@ -13,6 +13,9 @@ internal readonly record struct FileTime(long Seconds, long Nanoseconds = 0);
 /// <param name="Bytes">One character for each byte.</param>
 internal readonly record struct RawName(string Bytes)
 {
+    /// <summary>Whether it is valid UTF-8.</summary>
+    public bool IsText => System.Text.Unicode.Utf8.IsValid(Encoding.Latin1.GetBytes(Bytes));
+
     public static RawName Of(ReadOnlySpan<byte> bytes) => new(Encoding.Latin1.GetString(bytes));
 
     public static RawName Of(string text) => Of(Encoding.UTF8.GetBytes(text));

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MesosOrleans.FileTrees;
 
-/// <summary>Reads the extended attributes of a file (xattr(7)). A link is a link.</summary>
+/// <summary>Reads and removes the extended attributes of a file (xattr(7)). A link is a link.</summary>
 internal static partial class ExtendedAttributes
 {
     /// <summary>Linux allows no longer value, and no longer list of names.</summary>
@@ -27,6 +27,12 @@ internal static partial class ExtendedAttributes
 
         return found;
     }
+
+    /// <summary>Does nothing if the file lacks it, or the caller may not.</summary>
+    public static void Remove(RawName path, RawName name) => _ = lremovexattr(path.ToCString(), name.ToCString());
+
+    [LibraryImport("libc")]
+    private static partial int lremovexattr(ReadOnlySpan<byte> path, ReadOnlySpan<byte> name);
 
     [LibraryImport("libc")]
     private static partial nint llistxattr(ReadOnlySpan<byte> path, Span<byte> names, nint size);

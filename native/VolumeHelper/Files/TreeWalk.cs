@@ -13,6 +13,8 @@ internal readonly record struct TreeEntry(DirectoryHandle Parent, RawName Name, 
 
     public bool IsFile => Status.Kind == FileKind.File;
 
+    public long HoleBytes => IsFile ? Status.Size - (long)Status.AllocatedBytes : 0;
+
     /// <summary>A path that leads to it while <see cref="Parent"/> is open.</summary>
     public RawName ProcPath => new($"{Parent.ProcPath}/{Name.Bytes}");
 

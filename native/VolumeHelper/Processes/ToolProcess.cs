@@ -26,7 +26,10 @@ internal sealed record ChildOptions
     /// <summary>Gets each line, on another thread.</summary>
     public Action<string> OnOutput { get; init; } = _ => { };
 
-    /// <summary>Gets each line of the errors, on another thread. If it returns true, the program is interrupted.</summary>
+    /// <summary>Gets each line of the errors, on another thread.</summary>
+    public Action<string> OnError { get; init; } = _ => { };
+
+    /// <summary>The program is interrupted at the first line of its errors for which this is true.</summary>
     public Func<string, bool> IsHopeless { get; init; } = _ => false;
 }
 
@@ -145,6 +148,7 @@ internal sealed class ToolProcess
 
     private void NoteError(string line, ChildOptions options)
     {
+        options.OnError(line);
         if (_errors.Count < MaxErrorLines) _errors.Add(line);
         if (HopelessLine is not null || !options.IsHopeless(line)) return;
 

@@ -30,10 +30,27 @@ internal sealed class ProofSteps(StepContext step)
         if (outcome.IsSuccess) return new() { IsRead = true };
         if (!outcome.Errors.Any(ResticOutput.IsLoss) && Exists()) throw new StepException(outcome.Cause);
 
-        // restic sends data again only when its index does not list it. This fails harmlessly under a lock, or if the
-        // repository is append-only.
-        _restic.Run(["rebuild-index"], new() { IsHopeless = line => line.StartsWith("Remove(", StringComparison.Ordinal) });
+        Repair();
         return new() { Loss = outcome.Cause };
+    }
+
+    /// <summary>
+    /// Takes what is lost out of the index, because restic sends data again only when that does not list it. restic saves the intact data
+    /// of a corrupt file before it drops the file. All this fails harmlessly under a lock, or if the repository is append-only.
+    /// </summary>
+    private void Repair()
+    {
+        // restic leaves a copy of each corrupt file in its directory.
+        var options = new ChildOptions { IsHopeless = ResticOutput.IsFailedRemoval, Directory = step.Scratch.Path };
+        _restic.Run(["rebuild-index"], options);
+        if (!_restic.Ask(["repair", "--help"]).Text.Contains("packs", StringComparison.Ordinal)) return;
+
+        // The advice comes after an error for each blob, which may be more than are kept.
+        string[] corrupt = [];
+        _restic.Run(["check", "--read-data", "--no-lock"], new() { OnError = Note });
+        if (corrupt is [_, ..]) _restic.Run(["repair", "packs", .. corrupt], options);
+
+        void Note(string line) => corrupt = [.. corrupt, .. ResticOutput.PacksToRepair(line)];
     }
 
     private bool Exists() => new SnapshotList(step, _restic).Find(_id) is not null;

@@ -31,36 +31,46 @@ internal sealed class RepositorySteps(StepContext step)
         return new();
     }
 
-    /// <summary>Each part does nothing if it is done already, so an interrupted change can be repeated.</summary>
-    public StepResult ChangePassword()
+    /// <summary>Adds or removes the other password's key, unless that is done already. The service's own key always stays.</summary>
+    public StepResult ChangeKey()
     {
-        var password = Environment.GetEnvironmentVariable(HelperProtocol.NewPasswordVariable)!;
-        var withNew = new ChildOptions { Variables = new() { [PasswordVariable] = password } };
-        var former = FindKey(new());
-        var next = FindKey(withNew);
-        if (former is null && next is null) throw new StepException("neither the present nor the new password opens the repository");
+        var listing = ListKeys(new());
 
-        if (next is null)
+        // The first backup creates it with the password of that time.
+        if (step.Order.MayCreateRepository && listing.Errors.Any(ResticOutput.IsMissingRepository)) return new();
+
+        var password = Environment.GetEnvironmentVariable(HelperProtocol.OtherPasswordVariable)!;
+        var withOther = new ChildOptions { Variables = new() { [PasswordVariable] = password } };
+        if (step.Order.RemovesKey)
         {
-            _restic.PastLocks(() => AddKey(password)).OrThrow();
-            next = FindKey(withNew)
-                ?? throw new StepException("the new password does not open the repository, as if it had blanks at its ends");
+            RemoveKeys(withOther, own: KeyOf(listing.OrThrow()));
         }
-
-        if (step.Order.RemovesFormerKey && former is not null && former != next)
+        else if (KeyOf(ListKeys(withOther)) is null)
         {
-            var removal = withNew with { IsHopeless = line => line.StartsWith("Remove(", StringComparison.Ordinal) };
-            _restic.PastLocks(() => _restic.Ask(["key", "remove", former], removal)).OrThrow();
+            // restic would drop them from the new key, but not from the secret.
+            if (password != password.Trim()) throw new StepException("the new password has blanks or line breaks at its ends");
+
+            _restic.PastLocks(() => AddKey(password)).OrThrow();
+            if (KeyOf(ListKeys(withOther)) is null) throw new StepException("the new password does not open the repository");
         }
 
         return new();
     }
 
-    /// <summary>Returns the ID of the key that the password opens, or null.</summary>
-    private string? FindKey(ChildOptions options)
+    /// <summary>Returns the ID of the key that the password has opened, or null.</summary>
+    private static string? KeyOf(ResticOutcome listing) =>
+        listing.Errors.Any(ResticOutput.IsWrongPassword) ? null : listing.Read<ResticKey[]>().Single(key => key.Current).Id;
+
+    private ResticOutcome ListKeys(ChildOptions options) => _restic.PastLocks(() => _restic.Ask(["key", "list", "--json"], options));
+
+    /// <summary>A password can have several keys.</summary>
+    private void RemoveKeys(ChildOptions withOther, string? own)
     {
-        var outcome = _restic.PastLocks(() => _restic.Ask(["key", "list", "--json"], options));
-        return outcome.Errors.Any(ResticOutput.IsWrongPassword) ? null : outcome.Read<ResticKey[]>().Single(key => key.Current).Id;
+        var options = new ChildOptions { IsHopeless = ResticOutput.IsFailedRemoval };
+        while (KeyOf(ListKeys(withOther)) is { } key && key != own)
+        {
+            _restic.PastLocks(() => _restic.Ask(["key", "remove", key], options)).OrThrow();
+        }
     }
 
     /// <summary>The password goes through a pipe, so that it is neither in a file nor in a command line.</summary>

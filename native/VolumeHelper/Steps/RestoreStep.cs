@@ -9,9 +9,10 @@ internal sealed class RestoreStep(StepContext step)
 {
     private readonly ResticClient _restic = new(step);
     private readonly StepOrder _order = step.Order;
+    private bool? _makesHoles;
 
-    private string[] SparseOption =>
-        field ??= _restic.Ask(["restore", "--help"]).Text.Contains("--sparse", StringComparison.Ordinal) ? ["--sparse"] : [];
+    /// <summary>restic does that from version 0.15 on.</summary>
+    private bool MakesHoles => _makesHoles ??= _restic.Ask(["restore", "--help"]).Text.Contains("--sparse", StringComparison.Ordinal);
 
     public StepResult Run()
     {
@@ -30,11 +31,20 @@ internal sealed class RestoreStep(StepContext step)
         var extras = tags.ExtrasFile is { } file ? ReadExtras(id, file) : [];
         foreach (var (volume, index) in step.Volumes.Zip(indices))
         {
-            Fill(volume, id, tags.DirectoryOf(index)!, tags.VolumeAt(index), extras.ElementAtOrDefault(index));
+            Fill(volume, id, tags, index, extras.ElementAtOrDefault(index) ?? new());
         }
 
         step.Flush();
         return new() { Snapshots = [described] };
+    }
+
+    /// <summary>restic takes either inclusions or exclusions.</summary>
+    private static IEnumerable<string> Filters(SnapshotTags tags, string saved, List<SparseFile> streamed)
+    {
+        if (streamed is []) return [$"--include={ResticRules.PatternOf(saved)}"];
+
+        var others = Enumerable.Range(0, tags.VolumeCount).Select(index => tags.DirectoryOf(index)!).Where(other => other != saved);
+        return others.Concat(streamed.Select(file => $"{saved}/{file.Path}")).Select(path => $"--exclude={ResticRules.PatternOf(path)}");
     }
 
     private VolumeExtras[] ReadExtras(string id, string file)
@@ -45,26 +55,42 @@ internal sealed class RestoreStep(StepContext step)
         return JsonSerializer.Deserialize(string.Concat(lines), ExtrasJson.Default.VolumeExtrasArray)!;
     }
 
-    private void Fill(string volume, string id, string savedDirectory, SnapshotVolume saved, VolumeExtras? extras)
+    private void Fill(string volume, string id, SnapshotTags tags, int index, VolumeExtras extras)
     {
         var staging = Staging.Create(volume);
-        string[] arguments = ["restore", "--no-lock", "--verify", .. SparseOption, "--target", staging];
+        var saved = tags.DirectoryOf(index)!;
+        var streamed = MakesHoles ? [] : extras.LargeHoles;
+        string[] arguments = ["restore", "--no-lock", "--verify", "--target", staging, .. Filters(tags, saved, streamed), id];
         var options = new ChildOptions { OnOutput = step.Agent.ReportPercent, IsHopeless = ResticOutput.IsMissingFile };
-        _restic.Run([.. arguments, "--include", ResticRules.PatternOf(savedDirectory), id], options).OrThrow();
+        _restic.Run(MakesHoles ? [.. arguments, "--sparse"] : arguments, options).OrThrow();
 
         // restic leaves out a directory that is empty.
-        var restored = staging + savedDirectory;
+        var restored = staging + saved;
         if (IsDirectory(restored))
         {
-            extras?.Apply(restored);
+            streamed.ForEach(file => Stream(file, id, saved, restored));
+            extras.Apply(restored, streamed);
             Lift(restored, volume);
         }
-        else if (saved.Bytes > 0)
+        else if (tags.VolumeAt(index).Bytes > 0)
         {
-            throw new StepException($"backup {id} has no files at {savedDirectory}");
+            throw new StepException($"backup {id} has no files at {saved}");
         }
 
         TreeEraser.Delete(staging);
+    }
+
+    private void Stream(SparseFile file, string id, string saved, string restored)
+    {
+        var pipe = Pipe.Create();
+        var options = new ChildOptions { Output = pipe.WriteDescriptor, IsHopeless = ResticOutput.IsMissingFile };
+        var restic = _restic.Start(["dump", "--no-lock", id, $"{saved}/{file.Path}"], options);
+        using (var content = pipe.OpenReader())
+        {
+            file.Create(restored, content);
+        }
+
+        ResticClient.Finish(restic, []).OrThrow();
     }
 
     /// <summary>A shared volume has its users' files in a directory, and a service's own volume at its top.</summary>

@@ -32,6 +32,9 @@ public sealed class InstalledCluster : IAsyncLifetime
     /// <summary>An image with PostgreSQL, Python, Redis and BusyBox, in a registry on the first machine.</summary>
     public string Image => $"{First.Address}:5000/tools:1";
 
+    /// <summary>The folder that both machines have at <c>/srv/shared</c>.</summary>
+    public string Shared => $"{_folder.Path}/shared";
+
     /// <summary>The token with which both agents have joined.</summary>
     public string Token { get; private set; } = "";
 
@@ -50,7 +53,7 @@ public sealed class InstalledCluster : IAsyncLifetime
     {
         if (!TestNetwork.IsPossible) return;
 
-        var shared = Directory.CreateDirectory($"{_folder.Path}/shared").FullName;
+        var shared = Directory.CreateDirectory(Shared).FullName;
         var install = await PrepareRelease(shared);
         _network = await TestNetwork.Start(2);
         _machines.Add(await SystemdMachine.Boot(_network.Machines[0], $"{_folder.Path}/first", shared));

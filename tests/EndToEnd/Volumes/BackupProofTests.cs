@@ -36,10 +36,10 @@ public sealed class BackupProofTests : IClassFixture<VolumeCluster>
     }
 
     [Theory, Trait("Category", "Long")]
-    [InlineData(2), InlineData(3), InlineData(4)]
-    public async Task Longer_histories_keep_their_content(int seed)
+    [InlineData("drawn2", 2), InlineData("drawn3", 3), InlineData("drawn-new", 4)]
+    public async Task Longer_histories_keep_their_content(string name, int seed)
     {
-        var history = new VolumeHistory(_cluster, $"drawn{seed}", seed);
+        var history = new VolumeHistory(_cluster, name, seed);
         await history.Start();
 
         await history.Run(rounds: 3);
@@ -60,6 +60,44 @@ public sealed class BackupProofTests : IClassFixture<VolumeCluster>
         await Eventually.Holds("the backup is damaged", async () => (string?)(await Backups(name))[0]!["state"] == "damaged");
         Assert.Contains($"{name}#0", (await Mesos.Try("status", "ada")).Printed, StringComparison.Ordinal);
         await Mesos.Refused("that can be restored", $"volumes restore {name}#0", "ada");
+    }
+
+    [Fact]
+    public async Task A_later_backup_replaces_data_that_has_rotted()
+    {
+        var volume = await Run("healed", _cluster.Backup("healed-new", "stop: false"));
+        await _cluster.Shell($"head -c 300000 /dev/urandom | tee original > '{volume}/blob'");
+        await _cluster.Ada("volumes backup healed#0");
+        await _cluster.Shell("printf rot | dd of=$(ls -S shared/healed-new/data/*/* | head -n 1) bs=1 seek=1000 conv=notrunc");
+        await Mesos.Refused("cannot be restored", "volumes verify healed#0", "ada");
+
+        await _cluster.Ada("volumes backup healed#0");
+
+        await _cluster.Ada("volumes restore healed#0");
+        await _cluster.Shell($"cmp original '{(await _cluster.Copy("healed")).Directory}/blob'");
+    }
+
+    [Fact]
+    public async Task A_backup_whose_after_fails_is_kept_and_pushes_out_no_other()
+    {
+        var volume = await Run("untidy", _cluster.Backup("untidy", "before: 'true', after: 'test ! -e data/stuck', keep: {last: 1}"));
+        await _cluster.Ada("volumes backup untidy#0");
+        await _cluster.Shell($"touch '{volume}/stuck'");
+
+        await Mesos.Refused("is saved, but backup.after has failed", "volumes backup untidy#0", "ada");
+
+        var listed = (await Mesos.Json("volumes backups untidy --refresh", "ada")).AsArray();
+        Assert.Equal(["good", "good"], listed.Select(backup => (string?)backup!["state"]));
+        Assert.Contains("the backup of untidy#0 has failed", (await Mesos.Try("status", "ada")).Printed, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_repository_that_cannot_be_created_names_the_cause()
+    {
+        await _cluster.Shell("mkdir -m 755 shared/closed");
+        await Run("shut", _cluster.Backup("closed/shut", "stop: false"));
+
+        await Mesos.Refused("permission denied", "volumes backup shut#0", "ada");
     }
 
     [Fact]
@@ -108,19 +146,40 @@ public sealed class BackupProofTests : IClassFixture<VolumeCluster>
     }
 
     [Fact]
-    public async Task One_command_changes_the_password_of_the_repository_and_its_secret()
+    public async Task One_command_changes_the_password_of_all_repositories_or_of_none_and_locks_nobody_out()
     {
         await _cluster.Ada("secret set own-key", "first");
-        await Run("rekeyed", $"backup: {{repository: '{_cluster.Shared}/rekeyed', passwordSecret: own-key, stop: false}},");
-        await _cluster.Ada("volumes backup rekeyed#0");
+        foreach (var name in new[] { "key-a", "key-b-new", "key-gone", "key-unused" })
+        {
+            await Run(name, PolicyOf(name, "own-key"));
+            if (name != "key-unused") await _cluster.Ada($"volumes backup {name}#0");
+        }
+
+        await _cluster.Ada("service stop key-gone --destroy_volumes");
         Assert.Contains("backup:", await _cluster.Ada("secret list"), StringComparison.Ordinal);
         await Mesos.Refused("mesos volumes password", "secret set own-key", "ada", "second");
 
-        await _cluster.Ada("volumes password rekeyed", "second");
+        await _cluster.Shell("mv shared/key-b-new shared/away");
+        await Mesos.Refused("repository", "volumes password key-a", "ada", "second");
+        Assert.Equal("first", await PasswordsOf("key-a"));
+        await _cluster.Shell("mv shared/away shared/key-b-new");
 
-        await _cluster.Ada("volumes verify rekeyed#0");
-        const string Restic = "restic --no-cache --no-lock -r shared/rekeyed snapshots";
-        await _cluster.Shell($"RESTIC_PASSWORD=second {Restic}; if RESTIC_PASSWORD=first {Restic}; then exit 1; fi");
+        await _cluster.Ada("volumes password key-a", "second");
+
+        Assert.Equal(("second", "second"), (await PasswordsOf("key-a"), await PasswordsOf("key-b-new")));
+        await _cluster.Ada("volumes verify key-a#0");
+        var secrets = (await Mesos.Json("secret list", "ada")).AsArray().Select(secret => (string)secret!["name"]!);
+        await Run("key-gone", PolicyOf("key-gone", secrets.Single(name => name.StartsWith("own-key.", StringComparison.Ordinal))));
+        await _cluster.Ada("volumes restore key-gone#0");
+
+        string PolicyOf(string name, string secret) =>
+            _cluster.Backup(name, "stop: false").Replace("backup-key", secret, StringComparison.Ordinal);
+
+        async Task<string> PasswordsOf(string name) => (await _cluster.Shell($"""
+            for word in first second; do
+                RESTIC_PASSWORD=$word restic --no-cache --no-lock -r shared/{name} snapshots > /dev/null 2>&1 && echo $word || true
+            done
+            """)).Trim();
     }
 
     private async Task<JsonArray> Backups(string service) => (await Mesos.Json($"volumes backups {service}", "ada")).AsArray();

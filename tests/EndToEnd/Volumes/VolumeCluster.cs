@@ -6,7 +6,7 @@ namespace MesosOrleans.Tests.EndToEnd.Volumes;
 
 /// <summary>
 /// A secure cluster with two members, whose agents are machines of their own at loopback addresses. The agents' restic and rsync wait
-/// at a gate while a test holds it.
+/// at a gate while a test holds it. A repository whose name ends in <c>-new</c> gets the latest restic in place of Debian's.
 /// </summary>
 public sealed class VolumeCluster : IAsyncLifetime
 {
@@ -33,8 +33,13 @@ public sealed class VolumeCluster : IAsyncLifetime
         if (!Environment.IsPrivilegedProcess) return;
 
         File.SetUnixFileMode(Directory.CreateDirectory(Shared).FullName, Everybody);
-        WriteGate("rsync");
-        WriteGate("restic");
+        File.Copy($"{Repository.Root}/artifacts/restic/bin/restic", $"{Shared}/new-restic");
+        WriteGate("rsync", "exec /usr/bin/rsync \"$@\"");
+        WriteGate("restic", $"""
+            [ "$1" != backup ] || [ ! -e "$RESTIC_REPOSITORY.clock" ] || set -- "$@" --time "$(cat "$RESTIC_REPOSITORY.clock")"
+            case $RESTIC_REPOSITORY in *-new) exec {Shared}/new-restic "$@" ;; esac
+            exec /usr/bin/restic "$@"
+            """);
         _token = (await Mesos.Run($"init {Operator.OnLoopback()} --work_dir=silo --no-agents_enforce_limits")).Split('=')[^1];
         await StartSilo();
         await Task.WhenAll(StartAgent(A), StartAgent(B));
@@ -61,6 +66,9 @@ public sealed class VolumeCluster : IAsyncLifetime
 
     public string Backup(string repository, string fields) =>
         $"backup: {{repository: '{Shared}/{repository}', passwordSecret: backup-key, {fields}}},";
+
+    /// <summary>Dates the repository's next snapshots, as an agent with that clock would. libfaketime cannot reach a Go program.</summary>
+    public void SetClock(string repository, DateTime time) => File.WriteAllText($"{Shared}/{repository}.clock", $"{time:u}"[..^1]);
 
     public Task<string> Ada(string line, string? input = null) => Mesos.Run(line, "ada", input);
 
@@ -140,10 +148,10 @@ public sealed class VolumeCluster : IAsyncLifetime
 
     private static string VolumeAt(string path) => $"{{containerPath: {path}, mode: RW, persistent: {{size: 64}}}}";
 
-    private void WriteGate(string program)
+    private void WriteGate(string program, string start)
     {
         var path = $"{Directory.CreateDirectory($"{Shared}/gates").FullName}/{program}";
-        File.WriteAllText(path, $"#!/bin/sh\n{WaitAt("${MESOS_TASK_ID##*-}")}\nexec /usr/bin/{program} \"$@\"\n");
+        File.WriteAllText(path, $"#!/bin/sh\n{WaitAt("${MESOS_TASK_ID##*-}")}\n{start}\n");
         File.SetUnixFileMode(path, Everybody);
         File.SetUnixFileMode(Path.GetDirectoryName(path)!, Everybody);
     }

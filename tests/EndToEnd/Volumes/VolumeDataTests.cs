@@ -14,6 +14,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
         mkdir -p tree/empty locked; echo text > tree/file; ln tree/file hard; ln -s /etc/passwd outside; ln -s tree/file inside
         truncate -s 40M sparse; echo end >> sparse; mkfifo pipe; echo odd > "$(printf 'new\nline [*]')"; echo dash > ./-n
         echo latin > "$(printf 'caf\351')"; echo kept > locked/file; chmod 555 locked; chmod 640 tree/file; touch -d 2001-02-03 tree/file
+        python3 -c 'import os; [os.setxattr(file, name, b"\0\377") for file in ("sparse", "-n") for name in (b"user.a", b"user.caf\351")]'
         """;
 
     private readonly VolumeCluster _cluster;
@@ -40,11 +41,11 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
     }
 
     [Theory]
-    [InlineData("ada", "user: daemon, role: shop,", "chown -R daemon: .")]
-    [InlineData("admin", "user: root, role: shop,", "chown -h 1234:5678 . tree/file inside tree; chmod 2770 .")]
-    public async Task Each_way_of_copying_keeps_owners_links_and_awkward_names(string user, string owner, string chown)
+    [InlineData("all-ada", "ada", "user: daemon, role: shop,", "chown -R daemon: .")]
+    [InlineData("all-new", "ada", "user: daemon, role: shop,", "chown -R daemon: .")]
+    [InlineData("all-admin", "admin", "user: root, role: shop,", "chown -h 1234:5678 . tree/file inside tree sparse; chmod 2770 .")]
+    public async Task Each_way_of_copying_keeps_owners_links_and_awkward_names(string name, string user, string owner, string chown)
     {
-        var name = $"all-{user}";
         await Mesos.Run("service run -", user, Service(name, Idle, owner + _cluster.Backup(name, "stop: true")));
         var first = await _cluster.Copy(name);
         await _cluster.Shell($"cd '{first.Directory}'; {AwkwardFiles}\n{chown}");
@@ -407,5 +408,7 @@ public sealed class VolumeDataTests : IClassFixture<VolumeCluster>
     private Task<string> Describe(string directory) => _cluster.Shell($$"""
         cd '{{directory}}'
         { find . -printf '%p %y %m %U:%G %l\n' -type f -printf '%p %n %Ts\n' -exec sha256sum {} +; } | LC_ALL=C sort
+        python3 -c 'import os; print(ascii(sorted((file, name, os.getxattr(file, name)) for file in os.listdir()
+            if not os.path.islink(file) for name in os.listxattr(file))))'
         """);
 }

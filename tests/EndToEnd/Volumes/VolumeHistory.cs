@@ -17,6 +17,7 @@ internal sealed class VolumeHistory(VolumeCluster cluster, string name, int seed
     private Files _files = Files.Empty;
     private Files? _former;
     private int _version, _written;
+    private DateTime _clock = new(2027, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
     private string Repository => $"{cluster.Shared}/{name}";
 
@@ -30,7 +31,8 @@ internal sealed class VolumeHistory(VolumeCluster cluster, string name, int seed
     /// <summary>Each round has every kind of step, in a drawn order.</summary>
     public async Task Run(int rounds)
     {
-        Func<Task>[] kinds = [Write, Write, Rename, BackUp, BackUp, Restore, Move, Revert, Update, RollBack, Kill, DamageAndBackUp];
+        Func<Task>[] kinds =
+            [Write, Write, Rename, BackUp, JumpAndBackUp, Restore, Move, Revert, Update, RollBack, Kill, DamageAndBackUp];
         for (var round = 0; round < rounds; round++)
         {
             _random.Shuffle(kinds);
@@ -87,6 +89,7 @@ internal sealed class VolumeHistory(VolumeCluster cluster, string name, int seed
         var content = new byte[_random.Next(100_000, 200_000)];
         _random.NextBytes(content);
         await File.WriteAllBytesAsync($"{directory}/{file}", content);
+        File.SetLastWriteTimeUtc($"{directory}/{file}", _clock);
         await cluster.Shell($"chown daemon: '{directory}/{file}'");
         _files = _files.SetItem(file, DigestOf(content));
     }
@@ -103,6 +106,14 @@ internal sealed class VolumeHistory(VolumeCluster cluster, string name, int seed
     {
         await cluster.Ada($"volumes backup {name}#0");
         _backups.Add((await GoodBackups())[0], _files);
+    }
+
+    /// <summary>The clock of snapshots and files jumps by up to ten years, and then stands still.</summary>
+    private async Task JumpAndBackUp()
+    {
+        _clock = _clock.AddDays(_random.Next(-3650, 3650));
+        cluster.SetClock(name, _clock);
+        await BackUp();
     }
 
     /// <summary>The first backup may fail on the loss, and the next must then succeed.</summary>

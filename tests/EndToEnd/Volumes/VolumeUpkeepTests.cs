@@ -87,6 +87,25 @@ public sealed class VolumeUpkeepTests : IClassFixture<VolumeCluster>
         await Eventually.Holds("no volume is left", () => _cluster.VolumesOn(A, "roamer") is [] && _cluster.VolumesOn(B, "roamer") is []);
     }
 
+    [Fact]
+    public async Task A_copy_returns_to_any_replaced_volume_and_the_list_tells_its_backups_from_the_others()
+    {
+        await _cluster.Ada("service run -", Service("returner", Idle, Owner + _cluster.Backup("returner", "stop: false")));
+        var first = (await _cluster.Copy("returner")).Directory;
+        await _cluster.Shell($"echo row > '{first}/orders'; chown daemon: '{first}/orders'");
+        await _cluster.Ada("volumes backup returner#0");
+        await _cluster.Ada("volumes restore returner#0");
+        await _cluster.Ada("volumes restore returner#0");
+        Assert.Contains("another volume", await _cluster.Ada("volumes backups returner"), StringComparison.Ordinal);
+        await Mesos.Refused("has no former volume nonsense", "volumes revert returner#0 --to=nonsense", "ada");
+
+        await _cluster.Ada($"volumes revert returner#0 --to='{Path.GetFileName(first)}'");
+
+        Assert.Equal(first, (await _cluster.Copy("returner")).Directory);
+        Assert.DoesNotContain("another volume", await _cluster.Ada("volumes backups returner"), StringComparison.Ordinal);
+        await _cluster.Ada("service stop returner --destroy_volumes");
+    }
+
     private async Task<string[]> SizesOf(string service)
     {
         var rows = (await Mesos.Json("volumes", "ada")).AsArray().Where(row => (string?)row!["service_id"] == service);

@@ -80,6 +80,25 @@ public sealed class BackupRulesTests
     }
 
     [Fact]
+    public void An_export_gives_up_at_its_stop_limit_and_a_failover_adds_no_time()
+    {
+        _world.Apply([Database()]);
+        _world.Ask(_ =>
+        {
+            var export = new VolumeRequest(VolumeOperationKind.Export, "/shop/db", 0) { StopsCopy = true, StopLimitSeconds = 40 };
+            _world.Machine.Volumes.Requests.Start(export);
+            return new();
+        });
+        Assert.DoesNotContain("serve", _world.Commands, StringComparison.Ordinal);
+
+        _world.FailOver();
+
+        var ended = Assert.Single(_world.Machine.Volumes.Read("/shop/db"));
+        Assert.NotNull(ended.EndedAt);
+        Assert.Contains("stopped for over 40 s", ended.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_queue_lists_a_waiting_backup_before_an_older_job()
     {
         var service = Database("'backup':{" + Repository + ",'stop':true}");
