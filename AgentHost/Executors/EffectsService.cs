@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Fetcher;
 using MesosOrleans.AgentHost.HealthChecks;
@@ -18,6 +19,10 @@ internal sealed partial class EffectsService(
     ILogger<EffectsService> log, FetcherCache? cache = null)
 {
     private readonly List<AgentAction> _unsent = [];
+
+    /// <summary>The volumes that a helper has read since their copy last started.</summary>
+    private readonly ConcurrentDictionary<string, bool> _savedVolumes = [];
+
     private Func<SlaveInfo> _slave = () => throw new InvalidOperationException("nothing comes before there is a slave");
     private volatile IMasterReports? _reports;
     private volatile bool _hasBacklog, _hasFoundFullDisk;
@@ -55,7 +60,17 @@ internal sealed partial class EffectsService(
 
         var work = settings.WorkDirectory;
         SpareRoom.Keep(work);
-        if (SpareRoom.IsMeantFor(task) && (_hasBacklog || DiskSpace.LacksRoom(work))) SpareRoom.Release(work);
+        var lacksRoom = _hasBacklog || DiskSpace.LacksRoom(work);
+        if (SpareRoom.IsMeantFor(task))
+        {
+            // The last piece is for the copy that a helper has stopped.
+            if (lacksRoom) SpareRoom.Release(work, kept: 1);
+            if (SpareRoom.VolumesOf(task).FirstOrDefault() is { } volume) _savedVolumes[volume] = true;
+        }
+        else if (SpareRoom.VolumesOf(task).Any(volume => _savedVolumes.TryRemove(volume, out _)) && lacksRoom)
+        {
+            SpareRoom.Release(work, kept: 0);
+        }
     }
 
     /// <exception cref="IOException">A checkpoint failed, and not for lack of space. Nothing else of the group was done.</exception>

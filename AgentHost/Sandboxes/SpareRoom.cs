@@ -17,10 +17,15 @@ internal static class SpareRoom
     /// <summary>Whether it is the helper of a volume operation, and fills no volume of its own.</summary>
     public static bool IsMeantFor(TaskInfo task) => task.Setup?.Helper is not null && task.Resources.Volumes.IsEmpty;
 
-    /// <summary>Whether it is such a helper, or a task whose volumes one may save. A pod's volumes are its executor's.</summary>
-    public static bool Concerns(TaskInfo task) => task.Setup?.Helper is not null
-        ? IsMeantFor(task)
-        : task.Setup?.Mounts.IsEmpty == false || !task.Resources.Volumes.IsEmpty || task.Executor?.Resources.Volumes.IsEmpty == false;
+    /// <summary>Whether it is such a helper, or a task whose volumes one may save.</summary>
+    public static bool Concerns(TaskInfo task) => task.Setup?.Helper is not null ? IsMeantFor(task) : VolumesOf(task).Any();
+
+    /// <summary>The IDs of those that it holds or borrows. A pod's volumes are its executor's.</summary>
+    public static IEnumerable<string> VolumesOf(TaskInfo task)
+    {
+        var held = task.Resources.Volumes.List.Concat(task.Executor?.Resources.Volumes.List ?? []);
+        return held.Select(volume => volume.Disk!.Persistence!.Id).Concat((task.Setup?.Mounts ?? []).Select(mount => mount.VolumeId));
+    }
 
     /// <summary>Sets aside the pieces that are missing, if the disk has room to spare.</summary>
     public static void Keep(string workDirectory)
@@ -32,10 +37,10 @@ internal static class SpareRoom
         if (hasInodes && disk.AvailableBytes >= Margin * Pieces * PieceBytes) DiskSpace.TryWrite(() => missing.ForEach(Create));
     }
 
-    /// <summary>Frees a piece, if one is left.</summary>
-    public static void Release(string workDirectory)
+    /// <summary>Frees a piece, if more than <paramref name="kept"/> are left.</summary>
+    public static void Release(string workDirectory, int kept)
     {
-        if (PiecesOf(workDirectory).FirstOrDefault(Directory.Exists) is { } piece) TreeEraser.Delete(piece);
+        if (PiecesOf(workDirectory).Where(Directory.Exists).Skip(kept).FirstOrDefault() is { } piece) TreeEraser.Delete(piece);
     }
 
     /// <summary>The number of pieces that were set aside once, and are now in use.</summary>

@@ -1,8 +1,10 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using MesosOrleans.Api;
 using MesosOrleans.Cli.Security;
 using MesosOrleans.Cli.Services;
 using MesosOrleans.Cli.Transport;
+using MesosOrleans.Flags;
 using MesosOrleans.Terminal;
 
 namespace MesosOrleans.Cli.Volumes;
@@ -15,8 +17,11 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
 {
     private const int MaxPasswordBytes = 1024;
 
-    /// <summary>A helper gets a password only as a secret, so the new one waits under this name.</summary>
-    private string Next => $"{secret.Name}.next";
+    public static readonly Flag<bool> Abandon =
+        Flag.Bool("abandon", false, "Takes back the keys of a change that was interrupted.").FromCommandLineOnly();
+
+    /// <summary>The new value waits here, where a helper can get it. While this secret exists, no other change begins.</summary>
+    private string Next => $"{secret.Name}.pending-password";
 
     /// <summary>The former values stay, because the repository of a removed service opens with no other.</summary>
     private string FormerPrefix => $"{secret.Name}.until-";
@@ -24,8 +29,9 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
     public static async Task Run(ServiceSession session)
     {
         var secret = await FindSecret(session, CopyName.Parse(session.Values.Positional[0]).Service);
-        var password = new SecretRequest(HiddenInput.Read("New password", MaxPasswordBytes));
-        await new PasswordCommand(session, secret).Change(password);
+        var command = new PasswordCommand(session, secret);
+        if (session.Values.Get(Abandon)) await command.GiveUp();
+        else await command.Change(new(HiddenInput.Read("New password", MaxPasswordBytes)));
     }
 
     private static async Task<SecretAnswer> FindSecret(ServiceSession session, string service)
@@ -37,23 +43,41 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
             ?? throw new CliException($"you cannot see the secret with the password of {service}");
     }
 
+    private async Task GiveUp()
+    {
+        var failures = await RemoveKeys(secret.Unlocks!, Next);
+        if (failures is [_, ..]) throw new CliException(string.Join('\n', failures));
+
+        await session.Change(HttpMethod.Delete, RouteOf(Next));
+    }
+
+    private async Task Begin(SecretRequest password)
+    {
+        var isPending = (await session.Read<SecretAnswer[]>("secrets")).Any(one => (one.Role, one.Name) == (secret.Role, Next));
+        try
+        {
+            await session.Submit(HttpMethod.Put, $"{RouteOf(Next)}&onlyNew=true", password);
+        }
+        catch (SiloException e) when (isPending && e.Status == HttpStatusCode.Conflict)
+        {
+            throw new CliException("a change to another password is under way, or was interrupted: repeat that one, or give --abandon");
+        }
+    }
+
     private async Task Change(SecretRequest password)
     {
-        await session.Submit(HttpMethod.Put, RouteOf(Next), password);
+        await Begin(password);
         var answer = await AddAndSwitch(password);
-        await session.Send(HttpMethod.Delete, RouteOf(Next));
 
+        // The list is sorted by name, and so by time.
         var secrets = await session.Read<SecretAnswer[]>("secrets");
-        var formers = secrets.Where(one => one.Role == secret.Role && one.Name.StartsWith(FormerPrefix, StringComparison.Ordinal)).ToList();
-        List<string> failures = [];
-        foreach (var former in formers)
-        {
-            failures.AddRange(await RemoveKeys(secret.Unlocks!, former.Name));
-        }
+        var former = secrets.LastOrDefault(one => one.Role == secret.Role && one.Name.StartsWith(FormerPrefix, StringComparison.Ordinal));
+        var failures = former is null ? [] : await RemoveKeys(secret.Unlocks!, former.Name);
+        await session.Send(HttpMethod.Delete, RouteOf(Next));
 
         var users = string.Join(", ", secret.Unlocks!.Select(id => id.TrimStart('/')));
         var text = $"The backups of {users} have the new password, and so has the secret {secret.Name}. Keep a copy outside the cluster.";
-        if (formers is [.., var last]) text += $" The secret {last.Name} has the former one, for the backups of removed services.";
+        if (former is not null) text += $" The secret {former.Name} has the former one, for the backups of removed services.";
 
         session.Print(TerminalText.Escape(text) + "\n", answer.Text);
         if (failures is [_, ..]) throw new CliException(string.Join('\n', failures));
@@ -67,8 +91,8 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
         {
             foreach (var service in secret.Unlocks!)
             {
-                await ChangeKey(service, Next, removes: false);
                 changed.Add(service);
+                await ChangeKey(service, Next, removes: false);
             }
 
             var former = $"{FormerPrefix}{TimeProvider.System.GetUtcNow():yyyyMMdd-HHmmss}";

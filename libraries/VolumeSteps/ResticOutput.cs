@@ -36,18 +36,32 @@ internal static partial class ResticOutput
     /// <summary>restic would ask again for minutes, although an append-only repository never agrees.</summary>
     public static bool IsRefusedDeletion(string line) => RefusedDeletion.IsMatch(line);
 
-    public static bool IsFailedRemoval(string line) => line.StartsWith("Remove(", StringComparison.Ordinal);
+    public static bool IsFailedChange(string line) =>
+        line.StartsWith("Remove(", StringComparison.Ordinal) || line.StartsWith("Save(", StringComparison.Ordinal);
+
+    /// <summary>Whether the line only announces another attempt, which may have succeeded.</summary>
+    public static bool IsRetry(string line) => Retry.IsMatch(line);
+
+    /// <summary>With <c>--json</c>, restic 0.18 wraps its last error in an object.</summary>
+    public static string[] Unwrap(string line) =>
+        line.StartsWith('{') && StepJson.Read<ResticError>(line)?.Message is { } message ? message.Split('\n') : [line];
 
     /// <summary>The files that the check of restic 0.17 or later advises to repair, if the line has that advice.</summary>
     public static string[] PacksToRepair(string line) => line.Split(' ') is ["restic", "repair", "packs", .. var ids] ? ids : [];
 
-    /// <summary>restic would ask again for minutes, although the file is gone.</summary>
     public static bool IsMissingFile(string line) => MissingFile.IsMatch(line);
+
+    /// <summary>A file has ended early. It may be truncated, or only its connection has broken.</summary>
+    public static bool IsCutRead(string line) => CutRead.IsMatch(line);
 
     /// <summary>Whether the repository's data is missing or wrong. Any other failure of a read says nothing about it.</summary>
     public static bool IsLoss(string line) => IsMissingFile(line) || Loss.IsMatch(line);
 
-    public static bool IsMissingRepository(string line) => line.Contains("Is there a repository at", StringComparison.Ordinal);
+    public static bool IsMissingRepository(string line) =>
+        line.Contains("Is there a repository at", StringComparison.Ordinal) || IsMissingBucket(line);
+
+    /// <summary>restic 0.18 would ask again for a quarter of an hour.</summary>
+    public static bool IsMissingBucket(string line) => line.Contains("bucket does not exist", StringComparison.Ordinal);
 
     public static bool IsWrongPassword(string line) => line.Contains("wrong password", StringComparison.Ordinal);
 
@@ -75,8 +89,11 @@ internal static partial class ResticOutput
     [GeneratedRegex(@"^Remove\(<snapshot/.*(\b40[35]\b|[Aa]ccess ?[Dd]enied|Forbidden|not permitted|WORM)")]
     private static partial Regex RefusedDeletion { get; }
 
-    [GeneratedRegex(@"^Load\(<(data|index)/.*(no such file|does not exist|\b404\b|[Nn]ot [Ff]ound|unexpected EOF|too short|\b416\b)")]
+    [GeneratedRegex(@"Load\(<(data|index)/\w+>.*(no such file|does not exist|\b404\b|[Nn]ot [Ff]ound|too short|\b416\b)")]
     private static partial Regex MissingFile { get; }
+
+    [GeneratedRegex(@"Load\(<(data|index)/\w+>.*\bEOF\b")]
+    private static partial Regex CutRead { get; }
 
     [GeneratedRegex("ciphertext verification failed|not found in (repository|index)|invalid hash|does not match|invalid data returned"
         + "|^pack [0-9a-f]+: (does not exist|unexpected file size)|could not be found|wrong length returned")]

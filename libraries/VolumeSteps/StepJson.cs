@@ -7,7 +7,7 @@ namespace MesosOrleans.VolumeSteps;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
 [JsonSerializable(typeof(StepOrder)), JsonSerializable(typeof(StepResult)), JsonSerializable(typeof(StepProgress))]
 [JsonSerializable(typeof(ResticSnapshot[])), JsonSerializable(typeof(ResticLock)), JsonSerializable(typeof(ResticKey[]))]
-[JsonSerializable(typeof(ResticNode))]
+[JsonSerializable(typeof(ResticNode)), JsonSerializable(typeof(ResticError))]
 internal sealed partial class StepJson : JsonSerializerContext
 {
     public static string Write<T>(T value) => JsonSerializer.Serialize(value, Of<T>());
@@ -41,3 +41,6 @@ internal sealed record ResticKey(string Id, bool Current);
 
 /// <summary>A line of <c>restic ls --json</c>.</summary>
 internal sealed record ResticNode(string? Type, long Size);
+
+/// <summary>The error with which a command with <c>--json</c> ends.</summary>
+internal sealed record ResticError(string? Message);

@@ -39,8 +39,11 @@ internal sealed record StepOrder
     /// <summary>The snapshot to check, read or restore.</summary>
     public string? SnapshotId { get; init; }
 
-    /// <summary>The repository has lost data before, so the check reads the snapshot too.</summary>
+    /// <summary>The repository has lost data before, so a backup first repairs it, and its check reads the snapshot too.</summary>
     public bool ReadsBack { get; init; }
+
+    /// <summary>An earlier check has missed something, so the index may lack a file that has come back.</summary>
+    public bool DoubtsIndex { get; init; }
 
     /// <summary>The snapshots to remove.</summary>
     public string[] Expired { get => field ?? []; init; }

@@ -9,6 +9,9 @@ internal sealed record StepResult
     /// <summary>The copy's snapshots in the repository, or the one that the step has made.</summary>
     public Snapshot[] Snapshots { get => field ?? []; init; }
 
+    /// <summary>restic's ID of the repository, which is the same under each of its addresses.</summary>
+    public string? RepositoryId { get; init; }
+
     /// <summary>The draft that the step has made.</summary>
     public string? DraftId { get; init; }
 

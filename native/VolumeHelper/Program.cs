@@ -14,6 +14,7 @@ using var termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, sign
 var step = new StepContext(order);
 try
 {
+    StepContext.Begin();
     var result = Run(work, step);
     step.Finish(result);
     return 0;

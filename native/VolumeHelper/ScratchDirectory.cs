@@ -9,10 +9,12 @@ internal sealed class ScratchDirectory(string? inherited)
 {
     private const ulong MinFreeBytes = 256 << 20;
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-    private const string Memory = "/dev/shm/", BeganFile = "began";
+    private const string Memory = "/dev/shm/", Prefix = "mesos-volume-", BeganFile = "began";
 
     /// <summary>The kernel stamps files by a clock that lags by up to one tick.</summary>
     private static readonly TimeSpan ClockTick = TimeSpan.FromMilliseconds(20);
+
+    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromDays(1);
 
     private string? _path = IsOwn(inherited) ? inherited : null;
 
@@ -44,8 +46,18 @@ internal sealed class ScratchDirectory(string? inherited)
     private static string Create()
     {
         var hasRoom = FileSystemStatus.Of(".") is not { Blocks: > 0, AvailableBytes: < MinFreeBytes };
-        var path = hasRoom ? System.IO.Path.GetFullPath("scratch") : $"{Memory}mesos-volume-{Guid.NewGuid():N}";
+        if (!hasRoom) RemoveAbandoned();
+
+        var path = hasRoom ? System.IO.Path.GetFullPath("scratch") : $"{Memory}{Prefix}{Guid.NewGuid():N}";
         Directory.CreateDirectory(path, Private);
         return path;
+    }
+
+    /// <summary>An operation that ends between two steps leaves its directory, and no sandbox takes one in memory with it.</summary>
+    private static void RemoveAbandoned()
+    {
+        var before = TimeProvider.System.GetUtcNow() - AbandonedAfter;
+        var old = Directory.GetDirectories(Memory, $"{Prefix}*").Where(path => IsOwn(path) && Directory.GetLastWriteTimeUtc(path) < before);
+        old.ToList().ForEach(TreeEraser.Delete);
     }
 }

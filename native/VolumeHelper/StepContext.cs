@@ -1,17 +1,12 @@
 using System.Text;
 using MesosOrleans.FileTrees;
 using MesosOrleans.VolumeSteps;
-using Microsoft.Win32.SafeHandles;
 
 namespace MesosOrleans.VolumeHelpers;
 
 /// <summary>What every step works with: its order, its volumes, its agent and its temporary files.</summary>
 internal sealed class StepContext(StepOrder order)
 {
-    /// <summary>Its room is taken at once, because a disk that is nearly full may have none at the step's end.</summary>
-    private readonly SafeFileHandle _result =
-        File.OpenHandle(HelperProtocol.ResultFile, FileMode.Create, FileAccess.Write, preallocationSize: HelperProtocol.MaxResultBytes);
-
     public StepOrder Order => order;
 
     public AgentDoor Agent { get; } = new();
@@ -31,13 +26,17 @@ internal sealed class StepContext(StepOrder order)
         ? new()
         : throw new StepException("the former volume is empty");
 
+    /// <summary>Takes the room of the result, because a disk that is nearly full may have none at the step's end.</summary>
+    public static void Begin() =>
+        File.OpenHandle(HelperProtocol.ResultFile, FileMode.Create, FileAccess.Write, preallocationSize: HelperProtocol.MaxResultBytes)
+            .Dispose();
+
     public void Finish(StepResult result)
     {
         if (result.Scratch is null) Scratch.Remove();
 
-        var bytes = Encoding.UTF8.GetBytes(StepJson.Write(result));
-        RandomAccess.Write(_result, bytes, 0);
-        RandomAccess.SetLength(_result, bytes.Length);
+        using var file = File.OpenWrite(HelperProtocol.ResultFile);
+        file.Write(Encoding.UTF8.GetBytes(StepJson.Write(result)));
     }
 
     private static string Resolve(string path)

@@ -77,6 +77,9 @@ public sealed class QueueSimulationTests
     public void No_victim_is_taken_for_work_that_an_offer_starts_in_the_same_turn() => Search(454, 1);
 
     [Fact]
+    public void A_hold_whose_victims_have_died_comes_before_one_whose_victims_live() => Search(1004, 1);
+
+    [Fact]
     public void Work_that_may_not_preempt_yet_keeps_its_place_for_a_hold() => Search(775, 1);
 
     [Fact]

@@ -39,6 +39,9 @@ public sealed class VolumeSimulationTests
     public void A_copy_always_has_one_whole_volume_under_more_seeds() => Search(201, 2_000);
 
     [Fact]
+    public void A_revert_that_a_restore_has_forgotten_can_be_repeated() => Search(1551, 1);
+
+    [Fact]
     public void A_full_disk_makes_no_volume_without_its_mark() => Search(471, 1);
 
     [Fact]

@@ -44,7 +44,7 @@ internal sealed record CopyBackups([property: Id(0)] int Number)
     [Id(3)]
     public ImmutableArray<BackupEntry> Entries { get => field.IsDefault ? [] : field; init; }
 
-    /// <summary>The series that the instance <see cref="MovedTo"/> continues.</summary>
+    /// <summary>The series of the instance <see cref="MovedTo"/>, which a move or a revert has given the copy.</summary>
     [Id(4)]
     public string? Series { get; init; }
 
@@ -72,6 +72,10 @@ internal sealed record CopyBackups([property: Id(0)] int Number)
 
     [Id(11)]
     public string? PruneFailure { get; init; }
+
+    /// <summary>restic's ID of the repository, once a backup has opened it.</summary>
+    [Id(12)]
+    public string? RepositoryId { get; init; }
 }
 
 internal enum BackupState
@@ -161,4 +165,8 @@ internal sealed record BackupHealth(
     /// <summary>The name of the copy's present volume in its backups.</summary>
     [Id(8)]
     public required string Series { get; init; }
+
+    /// <summary>The record has backups, if only those of another cluster.</summary>
+    [Id(9)]
+    public bool HasBackups { get; init; }
 }

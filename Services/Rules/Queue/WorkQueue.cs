@@ -154,6 +154,14 @@ internal sealed class WorkQueue
         return priority > 0 ? HighDelay : HoldDelay;
     }
 
+    /// <summary>If work can use only some of its holds, it keeps those for which tasks have died, and no more need to.</summary>
+    private static (bool Waits, bool HasTakenNone, bool NeedsNone, int Living) RankOf(HoldState hold, RoomSearch search)
+    {
+        var victims = hold.Record.Victims;
+        var living = victims.Count(task => search.IsStaying(task, hold.AgentId));
+        return (hold.Awaited > 0, living == victims.Length, victims.IsEmpty, living);
+    }
+
     private Waiter WaiterOf(string key)
     {
         _waiters.TryAdd(key, new(_now));
@@ -282,7 +290,7 @@ internal sealed class WorkQueue
     {
         var needs = work.Needs();
         var left = work.Tasks;
-        foreach (var hold in Holds.Of(work.Key).OrderBy(hold => (hold.Awaited > 0, hold.Record.Victims.IsEmpty)))
+        foreach (var hold in Holds.Of(work.Key).OrderBy(hold => RankOf(hold, round.Search)))
         {
             foreach (var victim in hold.Record.Victims)
             {

@@ -22,7 +22,8 @@ internal static class BackupCatalog
     /// </summary>
     public static bool IsWellFormed(StepResult result) =>
         result.Snapshots.Length <= Snapshot.MaxListed && result.Snapshots.All(IsWellFormed) && !result.Damage.Contains(null)
-        && (result.DraftId is null || IsId(result.DraftId)) && result.AfterFailure is not { Length: > MaxFailureLength };
+        && (result.DraftId is null || IsId(result.DraftId)) && result.AfterFailure is not { Length: > MaxFailureLength }
+        && result.RepositoryId is not { Length: > MaxTextLength };
 
     public static BackupEntry EntryOf(Snapshot snapshot) => new(snapshot.Id, snapshot.Time)
     {
@@ -74,6 +75,19 @@ internal static class BackupCatalog
         var read = Add(known, entry with { State = BackupState.Good, CheckedAt = now, ReadAt = now });
         return isNewest ? read with { Loss = null } : read;
     }
+
+    /// <summary>Takes a read that has broken off again and again. That proves no loss, but the backup is not known to be good.</summary>
+    public static CopyBackups Unread(CopyBackups known, string id) =>
+        known.Entries.FirstOrDefault(one => one.Id == id && one.State == BackupState.Good) is { } entry
+            ? Add(known, entry with { State = BackupState.Unchecked })
+            : known;
+
+    /// <summary>
+    /// Takes a return to former volumes. After a move they share their series with a volume that has gone its own way, whose backups theirs
+    /// must not push out.
+    /// </summary>
+    public static CopyBackups Reverted(CopyBackups known, string instance, string operation) =>
+        known.Series is null ? known : known with { Series = $"{instance}+{operation}", MovedTo = instance };
 
     /// <summary>The entries leave the list before their snapshots go, so that a crash leaves none listed that is gone.</summary>
     public static CopyBackups Expire(CopyBackups known, string series, BackupPolicy policy)

@@ -50,6 +50,7 @@ internal sealed class BackupRules
                 ReadAt = good.Max(entry => entry.ReadAt),
                 Damage = known.Loss ?? known.Damage.FirstOrDefault(),
                 Warning = known.ProofFailure ?? known.PruneFailure,
+                HasBackups = known.SucceededAt is not null || !known.Entries.IsEmpty,
                 Series = BackupCatalog.SeriesOf(known, copy.Task.InstanceId),
             });
         }

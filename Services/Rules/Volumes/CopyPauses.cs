@@ -24,6 +24,7 @@ internal static class CopyPauses
 
     public static string DescribeSuperseded(CopyState copy) =>
         $"the volume of copy {copy.Number} on {copy.Task.Host} was replaced after the cluster's backup, and the newer one is not found "
-        + "yet. Start its agent, restore a backup, or use the old data with 'mesos volumes destroy "
+        + $"yet. Start its agent, repeat a 'mesos volumes revert {copy.Service.Id[1..]}#{copy.Number}' that came after that backup, "
+        + "restore a backup, or use the old data with 'mesos volumes destroy "
         + $"{VolumeMarks.IdOf(copy.Task.InstanceId, VolumeMarks.Replaced)}'";
 }

@@ -14,6 +14,11 @@ internal static class RestoreChoice
     public static (BackupEntry? Backup, string? Refusal) Of(IReadOnlyList<BackupEntry> entries, string copy)
     {
         if (Newest(entries) is not { } newest) return (null, $"The repository has no backup of {copy} that can be restored.");
+        if (entries.SkipWhile(entry => entry != newest).LastOrDefault(entry => entry.State == BackupState.Damaged) is { } damaged)
+        {
+            return (null, $"The newest backup of {copy}, {damaged.Id}, is damaged. To go back to {newest.Time.UtcDateTime:u}, "
+                + $"give --backup={newest.Id}.");
+        }
 
         var ofFormerCluster = entries.TakeWhile(entry => entry.OtherCluster is not null);
         var earlier = entries.TakeWhile(entry => entry != newest).Where(entry => entry.OtherCluster is null).Concat(ofFormerCluster);

@@ -45,6 +45,7 @@ internal sealed class StepOrders(BackupRules backups, StepOutcomes outcomes)
             Parent = operation.Draft ?? ParentOf(known, series),
             SnapshotId = operation.Backup?.Id ?? request.Backup,
             ReadsBack = known.Loss is not null,
+            DoubtsIndex = known.Loss is not null || !known.Damage.IsEmpty || known.Entries.Any(one => one.State == BackupState.Damaged),
             Expired = [.. known.Entries.Where(entry => entry.State == BackupState.Expired).Select(entry => entry.Id)],
             LockWaitSeconds = LockWaitOf(operation).TotalSeconds,
             MemoryMegabytes = policy.Mem,

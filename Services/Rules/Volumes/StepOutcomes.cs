@@ -39,8 +39,10 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
         {
             backups.Change(request, known => BackupCatalog.Failed(known, operation.Id) with { Failure = failure ?? known.Failure });
         }
-        else if (request.Kind == VolumeOperationKind.Verify && failure is not null && backups.Find(request).Loss is null)
+        else if (operation is { Step: VolumeStep.Verify, Backup: { } read } && failure is not null && backups.Find(request).Loss is null)
         {
+            if (ResticOutput.IsCutRead(failure)) backups.Change(request, known => BackupCatalog.Unread(known, read.Id));
+
             backups.Change(request, known => known with { ProofFailure = $"Its trial restore has failed. {failure}" });
         }
         else if (operation.Step == VolumeStep.Restore && failure is not null && ResticOutput.IsLoss(failure))
@@ -51,6 +53,10 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
         else if (request.Kind == VolumeOperationKind.Move && isSuccess)
         {
             backups.Change(request, known => known with { Series = SeriesOf(operation), MovedTo = operation.Target!.Task.InstanceId });
+        }
+        else if (request.Kind == VolumeOperationKind.Revert && isSuccess)
+        {
+            backups.Change(request, known => BackupCatalog.Reverted(known, request.FormerInstance!, operation.Id));
         }
     }
 
@@ -93,11 +99,12 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
         return new(operation with { Backup = label, Draft = result.DraftId });
     }
 
-    private static StepOutcome Saved(VolumeOperation operation, StepResult result)
+    private StepOutcome Saved(VolumeOperation operation, StepResult result)
     {
         if (result.Snapshots is not [var saved] || operation.Backup is not { } label)
             return new(operation, "The helper has named no snapshot.");
 
+        backups.Change(operation.Request, known => known with { RepositoryId = result.RepositoryId ?? known.RepositoryId });
         var backup = label with { Id = saved.Id, Time = operation.StepSince, Volumes = BackupCatalog.EntryOf(saved).Volumes };
         return new(operation with { Backup = backup, AfterFailure = result.AfterFailure });
     }
@@ -112,6 +119,8 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
                 + "The next backup replaces it. If that fails too, install restic 0.17 or later on the agent, or use a new repository.");
         }
 
+        backups.Change(operation.Request, known => known with { SucceededAt = backup.Time, Failure = null });
+
         // It may be what makes the files consistent, so this backup pushes out no other.
         if (operation.AfterFailure is { } failure) return new(operation, $"Backup {backup.Id} is saved, but {failure}");
 
@@ -119,7 +128,6 @@ internal sealed class StepOutcomes(ServiceTable table, OperationTable operations
         var policy = table.Find(operation.Request.ServiceId)?.Definition.Backup;
         if (policy is not null) backups.Change(operation.Request, known => BackupCatalog.Expire(known, backup.Series!, policy));
 
-        backups.Change(operation.Request, known => known with { SucceededAt = backup.Time, Failure = null });
         return new(operation);
     }
 

@@ -112,12 +112,17 @@ internal sealed class VolumeRequests(
         return new(operations.Add(request with { FormerInstance = former.Task.InstanceId, AgentId = former.Task.AgentId }, service));
     }
 
+    /// <summary>One repository can have several addresses, and an address can be in a secret.</summary>
     private bool SharesRepository(ServiceState service)
     {
         var own = service.Definition;
-        var others = state.Services.Services.Values.Select(one => one.Definition);
-        return own.Backup?.Repository is { } repository && others.Any(other => other.Backup?.Repository == repository
-            && (other.Task.Role, other.Backup.PasswordSecret) != (own.Task.Role, own.Backup.PasswordSecret));
+        var ids = IdsOf(service).ToList();
+        return state.Services.Services.Values.Any(other => other.Definition.Backup is { } policy
+            && (other.Definition.Task.Role, policy.PasswordSecret) != (own.Task.Role, own.Backup?.PasswordSecret)
+            && ((policy.Repository is not null && policy.Repository == own.Backup?.Repository) || IdsOf(other).Any(ids.Contains)));
+
+        static IEnumerable<string> IdsOf(ServiceState one) =>
+            (one.Backups?.Copies ?? []).Select(copy => copy.RepositoryId).OfType<string>();
     }
 
     /// <summary>The data belongs to the version that has written it, which may have another user than the newest.</summary>

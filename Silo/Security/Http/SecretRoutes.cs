@@ -26,6 +26,7 @@ internal sealed class SecretRoutes(
         var isCheckOnly = request is { Method: "PUT", Parts: [_, ..] } && request.IsCheckOnly;
         var isForced = request.Method == "PUT" && request.Flag("force");
         var keptName = request is { Method: "PUT", Parts: [_, ..] } && !isCheckOnly ? request.Value("keepAs") : null;
+        var isOnlyNew = request is { Method: "PUT", Parts: [_, ..] } && !isCheckOnly && request.Flag("onlyNew");
         var name = string.Join('/', request.Parts);
         request.RefuseUnreadParameters();
         return (request.Method, request.Parts) switch
@@ -34,6 +35,7 @@ internal sealed class SecretRoutes(
                 (role ?? secret.Role) == secret.Role && acls.WouldAllow(AclAction.ViewRoles, request.Principal, secret.Role))),
             ("PUT", []) => ApiRequest.Json(await Set(await ReadBatch(role), isForced)),
             ("PUT", _) when keptName is not null => ApiRequest.Json(await ChangePassword(Named(role, name), Named(role, keptName))),
+            ("PUT", _) when isOnlyNew => ApiRequest.Json(await Create(Named(role, name))),
             ("PUT", _) => ApiRequest.Json(await SetOne(Named(role, name), isCheckOnly, isForced)),
             ("DELETE", [_, ..]) => ApiRequest.Json(await Remove(Named(role, name))),
             ("POST", ["rotate-key"]) => ApiRequest.Json(await RotateKey()),
@@ -69,6 +71,19 @@ internal sealed class SecretRoutes(
         await Validate(given, isForced);
         var stored = await Describe(await store.Refresh(), one => one.Key == secret.Key);
         return stored.FirstOrDefault() ?? new(secret.Name, secret.Role, DateTimeOffset.UnixEpoch, [], [], null);
+    }
+
+    /// <summary>Refuses to change a secret, but takes the value that it has already.</summary>
+    private async Task<SecretAnswer> Create(StoredSecret secret)
+    {
+        var given = new SecretUpdate(secret, (await request.Http.ReadBody<SecretRequest>()).Value);
+        await Validate(given, isForced: true);
+        var catalog = await writer.Put([given], replaces: false);
+        if (!given.Value.AsSpan().SequenceEqual(catalog.Decrypt(catalog.Secrets[secret.Key]).Value))
+            throw new ApiException(409, $"Secret '{secret.Name}' has another value already");
+
+        await request.Publish($"Set the secret {secret.Name} of role {secret.Role}.");
+        return (await Describe(catalog, one => one.Key == secret.Key))[0];
     }
 
     /// <summary>Replaces a password of backups, and keeps its former value as a new secret in the same write.</summary>
@@ -123,7 +138,7 @@ internal sealed class SecretRoutes(
 
         var services = (await new SchedulerClient(request).Ask(grain => grain.ReadAll())).Services;
         var user = services.Where(one => PasswordOf(one.Definition, catalog) == stored.Key)
-            .FirstOrDefault(one => one.Backups.Any(copy => copy.SucceededAt is not null) || one.Definition.Instances == 0);
+            .FirstOrDefault(one => one.Backups.Any(copy => copy.HasBackups) || one.Definition.Instances == 0);
         if (user is null) return;
 
         var name = access.Shows(request.Principal, user.Definition.Task) ? user.Definition.Id[1..] : "SERVICE";

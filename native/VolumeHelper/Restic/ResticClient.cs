@@ -33,16 +33,30 @@ internal sealed class ResticClient(StepContext step)
     /// <summary>The task's own variables for restic, unless <c>backup.env</c> has set them.</summary>
     private Dictionary<string, string> Variables => field ??= VariablesOf(step);
 
+    /// <summary>restic names its cache after the repository. Null before a call has opened that, or if there is no cache.</summary>
+    public string? RepositoryId => Directory.Exists(CacheOf(step))
+        ? Directory.GetDirectories(CacheOf(step)).Select(Path.GetFileName).FirstOrDefault()
+        : null;
+
     /// <summary>Returns the failure of an interrupted call as if restic had ended with the line for which it was interrupted.</summary>
     public static ResticOutcome Finish(ToolProcess restic, List<string> output)
     {
         var code = restic.Wait();
-        string[] errors = [.. (restic.HopelessLine is { } line ? [line] : restic.Errors).Select(ResticOutput.HideLogin)];
+        var lines = restic.HopelessLine is { } hopeless ? [hopeless] : restic.Errors;
+        string[] errors = [.. lines.SelectMany(ResticOutput.Unwrap).Select(ResticOutput.HideLogin)];
         Array.ForEach(errors, Console.WriteLine);
-        return new(restic.HopelessLine is null ? code : 1, [.. output], errors);
+        var final = Array.FindAll(errors, line => !ResticOutput.IsRetry(line));
+        return new(restic.HopelessLine is null ? code : 1, [.. output], final is [] ? errors : final);
     }
 
-    public static StepException Silence() => new($"the repository has not answered within {AnswerTimeout.TotalMinutes} minutes");
+    /// <summary>Ends a restic that has not answered in time.</summary>
+    public static StepException Silence(ToolProcess restic)
+    {
+        restic.End();
+        var retries = restic.EndsWithin(TimeSpan.Zero) ? restic.Errors.Where(ResticOutput.IsRetry).Take(1) : [];
+        var cause = ResticOutput.HideLogin(ResticOutput.CauseOf(retries));
+        return new($"the repository has not answered within {AnswerTimeout.TotalMinutes} minutes: {cause}".TrimEnd(' ', ':'));
+    }
 
     public ToolProcess Start(string[] arguments, ChildOptions options, string[]? wrapper = null)
     {
@@ -62,11 +76,10 @@ internal sealed class ResticClient(StepContext step)
     public ResticOutcome Ask(string[] arguments, ChildOptions? options = null, string[]? wrapper = null)
     {
         List<string> output = [];
-        var restic = Start(arguments, (options ?? new()) with { OnOutput = output.Add }, wrapper);
-        if (restic.EndsWithin(AnswerTimeout)) return Finish(restic, output);
-
-        restic.End();
-        throw Silence();
+        var given = options ?? new();
+        bool IsHopeless(string line) => given.IsHopeless(line) || ResticOutput.IsMissingBucket(line);
+        var restic = Start(arguments, given with { OnOutput = output.Add, IsHopeless = IsHopeless }, wrapper);
+        return restic.EndsWithin(AnswerTimeout) ? Finish(restic, output) : throw Silence(restic);
     }
 
     /// <summary>Repeats a call while a lock is in its way, for as long as the order allows. Expired locks are removed.</summary>
@@ -90,6 +103,8 @@ internal sealed class ResticClient(StepContext step)
         return outcome;
     }
 
+    private static string CacheOf(StepContext step) => step.Scratch.PathOf("cache");
+
     private static Dictionary<string, string> VariablesOf(StepContext step)
     {
         var memory = step.Order.MemoryMegabytes;
@@ -105,7 +120,7 @@ internal sealed class ResticClient(StepContext step)
 
         var variables = defaults.Where(one => Environment.GetEnvironmentVariable(one.Key) is null).ToDictionary();
         variables["TMPDIR"] = step.Scratch.Path;
-        variables["RESTIC_CACHE_DIR"] = step.Scratch.PathOf("cache");
+        variables["RESTIC_CACHE_DIR"] = CacheOf(step);
         return variables;
     }
 

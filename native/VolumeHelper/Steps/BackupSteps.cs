@@ -11,6 +11,8 @@ namespace MesosOrleans.VolumeHelpers;
 /// </summary>
 internal sealed class BackupSteps(StepContext step)
 {
+    private const ulong MinFreeBytes = 256 << 10;
+
     private static readonly TimeSpan GatePollInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly ResticClient _restic = new(step);
@@ -33,8 +35,11 @@ internal sealed class BackupSteps(StepContext step)
         if (creation is { IsSuccess: false } && listing.Errors.Any(ResticOutput.IsMissingRepository)) creation.OrThrow();
 
         var snapshots = list.Describe(isNew ? [] : listing.Read<ResticSnapshot[]>());
+        if (_order.ReadsBack) new RepositoryRepair(step, _restic).DropLostData();
+
         var parent = Array.Exists(snapshots, one => one.Id == _order.Parent) ? _order.Parent : null;
-        return new() { Scratch = step.Scratch.Path, Snapshots = snapshots, DraftId = _order.SendsDraft ? SendDraft(parent) : null };
+        var draft = _order.SendsDraft ? SendDraft(parent) : null;
+        return new() { Scratch = step.Scratch.Path, Snapshots = snapshots, DraftId = draft };
     }
 
     public StepResult Save()
@@ -53,7 +58,7 @@ internal sealed class BackupSteps(StepContext step)
         }
 
         var snapshot = new Snapshot(_saved, TimeProvider.System.GetUtcNow()) { Label = _order.Label!, Volumes = volumes };
-        return new() { Scratch = step.Scratch.Path, Snapshots = [snapshot] };
+        return new() { Scratch = step.Scratch.Path, Snapshots = [snapshot], RepositoryId = _restic.RepositoryId };
     }
 
     private string SendDraft(string? parent)
@@ -111,7 +116,7 @@ internal sealed class BackupSteps(StepContext step)
         {
             var opened = FileNative.OpenAtOnce(gate, FileNative.WriteOnly | FileNative.CloseOnExec, 0);
             if (!opened.IsInvalid) return opened;
-            if (TimeProvider.System.GetElapsedTime(began) > ResticClient.AnswerTimeout) throw ResticClient.Silence();
+            if (TimeProvider.System.GetElapsedTime(began) > ResticClient.AnswerTimeout) throw ResticClient.Silence(restic);
         }
 
         return null;
@@ -120,7 +125,7 @@ internal sealed class BackupSteps(StepContext step)
     /// <summary>Does what must lie between the lock and the reading of the files.</summary>
     private void Settle()
     {
-        if (_order.StopsCopy) AgentDoor.AwaitStop();
+        if (_order.StopsCopy) StopCopy();
 
         var began = _order.SendsDraft ? step.Scratch.Began : null;
         List<VolumeExtras> all = [];
@@ -135,6 +140,15 @@ internal sealed class BackupSteps(StepContext step)
         }
 
         File.WriteAllBytes(ExtrasFile, JsonSerializer.SerializeToUtf8Bytes([.. all], ExtrasJson.Default.VolumeExtrasArray));
+    }
+
+    /// <summary>The agent has freed room for this step. If that is gone already, the room for the copy's restart would go too.</summary>
+    private static void StopCopy()
+    {
+        if (FileSystemStatus.Of(".") is { Blocks: > 0, AvailableBytes: < MinFreeBytes })
+            throw new StepException("something keeps filling the disk, so the copy was not stopped: it might not start again");
+
+        AgentDoor.AwaitStop();
     }
 
     /// <summary>

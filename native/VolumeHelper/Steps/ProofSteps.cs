@@ -18,39 +18,28 @@ internal sealed class ProofSteps(StepContext step)
     public StepResult Check()
     {
         var damage = FindDamage();
-        var result = damage is [] && !step.Order.ReadsBack ? new() : Verify();
+        var result = damage is [] && !step.Order.ReadsBack ? new() : Read();
         return result with { Damage = damage, Scratch = step.Scratch.Path };
     }
 
-    /// <summary>Reads and decrypts all data of the snapshot, and keeps none of it.</summary>
     public StepResult Verify()
     {
-        var options = new ChildOptions { Output = SpawnOptions.NullDevice, IsHopeless = ResticOutput.IsMissingFile };
-        var outcome = _restic.PastLocks(() => _restic.Run(["dump", _id, "/"], options));
-        if (outcome.IsSuccess) return new() { IsRead = true };
-        if (!outcome.Errors.Any(ResticOutput.IsLoss) && Exists()) throw new StepException(outcome.Cause);
+        if (step.Order.DoubtsIndex) new RepositoryRepair(step, _restic).RebuildIndex();
 
-        Repair();
-        return new() { Loss = outcome.Cause };
+        return Read();
     }
 
-    /// <summary>
-    /// Takes what is lost out of the index, because restic sends data again only when that does not list it. restic saves the intact data
-    /// of a corrupt file before it drops the file. All this fails harmlessly under a lock, or if the repository is append-only.
-    /// </summary>
-    private void Repair()
+    /// <summary>Reads and decrypts all data of the snapshot, and keeps none of it.</summary>
+    private StepResult Read()
     {
-        // restic leaves a copy of each corrupt file in its directory.
-        var options = new ChildOptions { IsHopeless = ResticOutput.IsFailedRemoval, Directory = step.Scratch.Path };
-        _restic.Run(["rebuild-index"], options);
-        if (!_restic.Ask(["repair", "--help"]).Text.Contains("packs", StringComparison.Ordinal)) return;
+        var options = new ChildOptions { Output = SpawnOptions.NullDevice, IsHopeless = new ReadWatch().IsHopeless };
+        var outcome = _restic.PastLocks(() => _restic.Run(["dump", _id, "/"], options));
+        if (outcome.IsSuccess) return new() { IsRead = true };
 
-        // The advice comes after an error for each blob, which may be more than are kept.
-        string[] corrupt = [];
-        _restic.Run(["check", "--read-data", "--no-lock"], new() { OnError = Note });
-        if (corrupt is [_, ..]) _restic.Run(["repair", "packs", .. corrupt], options);
-
-        void Note(string line) => corrupt = [.. corrupt, .. ResticOutput.PacksToRepair(line)];
+        // The check compares the files' sizes, and so tells a truncated file from a broken connection.
+        var isLoss = outcome.Errors.Any(ResticOutput.IsLoss) || !Exists()
+            || (outcome.Errors.Any(ResticOutput.IsCutRead) && FindDamage() is [_, ..]);
+        return isLoss ? new() { Loss = outcome.Cause } : throw new StepException(outcome.Cause);
     }
 
     private bool Exists() => new SnapshotList(step, _restic).Find(_id) is not null;
@@ -73,5 +62,5 @@ internal sealed class ProofSteps(StepContext step)
     }
 
     private ResticOutcome RunCheck() =>
-        _restic.Run(["check", "--no-lock", "--with-cache", "--quiet"], new() { IsHopeless = ResticOutput.IsMissingFile });
+        _restic.Run(["check", "--no-lock", "--with-cache", "--quiet"], new() { IsHopeless = new ReadWatch().IsHopeless });
 }

@@ -47,8 +47,9 @@ internal sealed class RepositorySteps(StepContext step)
         }
         else if (KeyOf(ListKeys(withOther)) is null)
         {
-            // restic would drop them from the new key, but not from the secret.
-            if (password != password.Trim()) throw new StepException("the new password has blanks or line breaks at its ends");
+            // restic would make a key from the first line without its blanks, which the secret would not open.
+            if (password != password.Trim() || password.Any(char.IsControl))
+                throw new StepException("the new password must be one line without blanks at its ends");
 
             _restic.PastLocks(() => AddKey(password)).OrThrow();
             if (KeyOf(ListKeys(withOther)) is null) throw new StepException("the new password does not open the repository");
@@ -66,7 +67,7 @@ internal sealed class RepositorySteps(StepContext step)
     /// <summary>A password can have several keys.</summary>
     private void RemoveKeys(ChildOptions withOther, string? own)
     {
-        var options = new ChildOptions { IsHopeless = ResticOutput.IsFailedRemoval };
+        var options = new ChildOptions { IsHopeless = ResticOutput.IsFailedChange };
         while (KeyOf(ListKeys(withOther)) is { } key && key != own)
         {
             _restic.PastLocks(() => _restic.Ask(["key", "remove", key], options)).OrThrow();

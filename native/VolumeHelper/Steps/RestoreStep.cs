@@ -28,6 +28,8 @@ internal sealed class RestoreStep(StepContext step)
         var (indices, error) = tags.Match(_order.Paths);
         if (indices is null) throw new StepException($"backup {id} {error}");
 
+        if (_order.DoubtsIndex) new RepositoryRepair(step, _restic).RebuildIndex();
+
         var extras = tags.ExtrasFile is { } file ? ReadExtras(id, file) : [];
         foreach (var (volume, index) in step.Volumes.Zip(indices))
         {
@@ -50,7 +52,7 @@ internal sealed class RestoreStep(StepContext step)
     private VolumeExtras[] ReadExtras(string id, string file)
     {
         List<string> lines = [];
-        var options = new ChildOptions { OnOutput = lines.Add, IsHopeless = ResticOutput.IsMissingFile };
+        var options = new ChildOptions { OnOutput = lines.Add, IsHopeless = new ReadWatch().IsHopeless };
         _restic.Run(["dump", "--no-lock", id, file], options).OrThrow();
         return JsonSerializer.Deserialize(string.Concat(lines), ExtrasJson.Default.VolumeExtrasArray)!;
     }
@@ -61,7 +63,7 @@ internal sealed class RestoreStep(StepContext step)
         var saved = tags.DirectoryOf(index)!;
         var streamed = MakesHoles ? [] : extras.LargeHoles;
         string[] arguments = ["restore", "--no-lock", "--verify", "--target", staging, .. Filters(tags, saved, streamed), id];
-        var options = new ChildOptions { OnOutput = step.Agent.ReportPercent, IsHopeless = ResticOutput.IsMissingFile };
+        var options = new ChildOptions { OnOutput = step.Agent.ReportPercent, IsHopeless = new ReadWatch().IsHopeless };
         _restic.Run(MakesHoles ? [.. arguments, "--sparse"] : arguments, options).OrThrow();
 
         // restic leaves out a directory that is empty.
@@ -83,7 +85,7 @@ internal sealed class RestoreStep(StepContext step)
     private void Stream(SparseFile file, string id, string saved, string restored)
     {
         var pipe = Pipe.Create();
-        var options = new ChildOptions { Output = pipe.WriteDescriptor, IsHopeless = ResticOutput.IsMissingFile };
+        var options = new ChildOptions { Output = pipe.WriteDescriptor, IsHopeless = new ReadWatch().IsHopeless };
         var restic = _restic.Start(["dump", "--no-lock", id, $"{saved}/{file.Path}"], options);
         using (var content = pipe.OpenReader())
         {

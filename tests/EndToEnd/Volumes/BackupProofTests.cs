@@ -163,6 +163,8 @@ public sealed class BackupProofTests : IClassFixture<VolumeCluster>
         await Mesos.Refused("repository", "volumes password key-a", "ada", "second");
         Assert.Equal("first", await PasswordsOf("key-a"));
         await _cluster.Shell("mv shared/away shared/key-b-new");
+        await Mesos.Refused("was interrupted", "volumes password key-a", "ada", "third");
+        await _cluster.Ada("volumes password key-a --abandon");
 
         await _cluster.Ada("volumes password key-a", "second");
 
@@ -180,6 +182,38 @@ public sealed class BackupProofTests : IClassFixture<VolumeCluster>
                 RESTIC_PASSWORD=$word restic --no-cache --no-lock -r shared/{name} snapshots > /dev/null 2>&1 && echo $word || true
             done
             """)).Trim();
+    }
+
+    [Fact]
+    public async Task A_new_password_leaves_the_key_of_a_service_that_spells_the_repository_differently()
+    {
+        foreach (var (name, repository) in new[] { ("twin-a", "twins"), ("twin-b", "twins/") })
+        {
+            await _cluster.Ada($"secret set {name}", "same");
+            await Run(name, _cluster.Backup(repository, "stop: false").Replace("backup-key", name, StringComparison.Ordinal));
+            await _cluster.Ada($"volumes backup {name}#0");
+        }
+
+        await Mesos.Refused("Another service uses this repository", "volumes password twin-a", "ada", "other");
+
+        await _cluster.Ada("volumes verify twin-b#0");
+    }
+
+    [Fact]
+    public async Task A_backup_whose_file_was_away_for_a_while_is_restored()
+    {
+        var volume = await Run("patchy", _cluster.Backup("patchy", "stop: false"));
+        await _cluster.Shell($"head -c 300000 /dev/urandom | tee patchy > '{volume}/blob'");
+        await _cluster.Ada("volumes backup patchy#0");
+        var pack = (await _cluster.Shell("ls -S shared/patchy/data/*/* | head -n 1")).Trim();
+        await _cluster.Shell($"mv {pack} pack; rm '{volume}/blob'; echo > '{volume}/note'");
+        await Mesos.Refused("cannot be restored", "volumes verify patchy#0", "ada");
+        await _cluster.Ada("volumes backup patchy#0");
+
+        await _cluster.Shell($"mv pack {pack}");
+
+        await _cluster.Ada($"volumes restore patchy#0 --backup={(await Backups("patchy"))[1]!["id"]}");
+        await _cluster.Shell($"cmp patchy '{(await _cluster.Copy("patchy")).Directory}/blob'");
     }
 
     private async Task<JsonArray> Backups(string service) => (await Mesos.Json($"volumes backups {service}", "ada")).AsArray();

@@ -32,6 +32,10 @@ internal sealed class DataChecks(SimulatedCluster cluster, SimulatedServices ser
     public bool IsDeadEnd(ServiceTask copy) =>
         HasMark(copy.InstanceId, VolumeMarks.Replaced) && _origins.Keys.Concat(_successors.Values).Any(one => MachineOf(one) is null);
 
+    /// <summary>The volumes that have taken the place of the copy's marked ones, or null.</summary>
+    public string? SuccessorOf(ServiceTask copy) =>
+        HasMark(copy.InstanceId, VolumeMarks.Replaced) ? _successors.GetValueOrDefault(copy.InstanceId) : null;
+
     public void Storing(Turn turn)
     {
         foreach (var operation in turn.Writes.Values.OfType<VolumeOperation>())

@@ -62,7 +62,9 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
             CheckCopy(copy, turn);
         foreach (var ((_, agent), record) in turn.Writes.Where(write => write.Key.Kind == AgentHold.Kind.Name))
         {
-            cluster.Trace?.Invoke(record is AgentHold hold ? $"{hold.Work} holds {hold.Total} on {agent}" : $"the hold on {agent} ends");
+            cluster.Trace?.Invoke(record is AgentHold hold
+                ? $"{hold.Work} holds {hold.Total} on {agent}, with the victims [{string.Join(' ', hold.Victims)}]"
+                : $"the hold on {agent} ends");
             // A restore can end a hold without a write.
             if (record is null || services.Store.Find(AgentHold.Kind, agent) is null) _taken.Remove(agent);
         }

@@ -29,11 +29,21 @@ internal sealed class VolumeUsers(SimulatedCluster cluster, SimulatedServices se
         var database = scheduler.Snapshot!.View(ServiceUsers.Database).Services.FirstOrDefault();
         var lost = (database?.Reserved ?? []).Where(copy => services.Volumes.HasLostItsDisk(copy) || services.Data.IsDeadEnd(copy));
         lost.ToList().ForEach(copy => Start(scheduler, Restore, copy.Index!.Value));
+
+        // A person repeats a revert that a restore of the cluster has forgotten. Any other successor is no former volume, and is refused.
+        foreach (var copy in (database?.Reserved ?? []).Where(copy => services.Data.SuccessorOf(copy) is not null))
+        {
+            Start(scheduler, Revert, copy.Index!.Value, services.Data.SuccessorOf(copy));
+        }
     }
 
-    private void Start(ServicesActivation scheduler, VolumeOperationKind kind, int number)
+    private void Start(ServicesActivation scheduler, VolumeOperationKind kind, int number, string? former = null)
     {
-        var request = new VolumeRequest(kind, ServiceUsers.Database, number) { Policy = kind is Move or Revert ? null : Policy };
+        var request = new VolumeRequest(kind, ServiceUsers.Database, number)
+        {
+            Policy = kind is Move or Revert ? null : Policy,
+            FormerInstance = former,
+        };
         Trace($"asks for {kind} of copy {number}", scheduler.Machine.Volumes.Requests.Start(request));
     }
 

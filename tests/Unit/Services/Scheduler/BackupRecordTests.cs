@@ -63,6 +63,39 @@ public sealed class BackupRecordTests
     }
 
     [Fact]
+    public void A_restore_asks_before_it_passes_over_a_damaged_backup()
+    {
+        BackupEntry[] entries = [Entry(1), Entry(2) with { State = BackupState.Damaged }];
+
+        Assert.Contains("--backup=1", RestoreChoice.Of(entries, "db#0").Refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_volume_from_before_a_move_pushes_out_no_backup_of_the_moved_one()
+    {
+        var moved = new CopyBackups(0) { Series = Series, MovedTo = "moved", Entries = [Entry(1)] };
+
+        var series = BackupCatalog.SeriesOf(BackupCatalog.Reverted(moved, Series, "operation"), Series);
+
+        var policy = new BackupPolicy { PasswordSecret = "key", Keep = [new("last", 1)] };
+        Assert.Empty(Retention.Expired([Entry(1), Entry(2) with { Series = series }], series, policy));
+    }
+
+    [Fact]
+    public void A_broken_connection_is_no_loss_and_restic_may_try_again()
+    {
+        const string Cut = "Load(<data/5a0c1e77d2>, 20971, 0) returned error, retrying after 552.3ms: unexpected EOF";
+        var watch = new ReadWatch();
+
+        Assert.False(ResticOutput.IsLoss(Cut));
+        Assert.Equal([false, false, false, true], Enumerable.Range(0, 4).Select(_ => watch.IsHopeless(Cut)).ToList());
+    }
+
+    [Fact]
+    public void The_error_in_restics_JSON_is_shown_as_text() => Assert.Equal(
+        ["Fatal: wrong password"], ResticOutput.Unwrap("""{"message_type":"exit_error","code":12,"message":"Fatal: wrong password"}"""));
+
+    [Fact]
     public void A_loss_adds_no_backup_and_puts_the_earlier_ones_in_doubt()
     {
         var known = new CopyBackups(0) { Entries = [Entry(1), Entry(2)] };
