@@ -46,6 +46,9 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
     private async Task GiveUp()
     {
         var failures = await RemoveKeys(secret.Unlocks!, Next);
+
+        // The change may have been interrupted after the secret had got its new value.
+        if (await FindFormer() is { } former) failures.AddRange(await RemoveKeys(secret.Unlocks!, former.Name));
         if (failures is [_, ..]) throw new CliException(string.Join('\n', failures));
 
         await session.Change(HttpMethod.Delete, RouteOf(Next));
@@ -68,10 +71,7 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
     {
         await Begin(password);
         var answer = await AddAndSwitch(password);
-
-        // The list is sorted by name, and so by time.
-        var secrets = await session.Read<SecretAnswer[]>("secrets");
-        var former = secrets.LastOrDefault(one => one.Role == secret.Role && one.Name.StartsWith(FormerPrefix, StringComparison.Ordinal));
+        var former = await FindFormer();
         var failures = former is null ? [] : await RemoveKeys(secret.Unlocks!, former.Name);
         await session.Send(HttpMethod.Delete, RouteOf(Next));
 
@@ -82,6 +82,9 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
         session.Print(TerminalText.Escape(text) + "\n", answer.Text);
         if (failures is [_, ..]) throw new CliException(string.Join('\n', failures));
     }
+
+    private async Task<SecretAnswer?> FindFormer() => (await session.Read<SecretAnswer[]>("secrets"))
+        .Where(one => one.Role == secret.Role && one.Name.StartsWith(FormerPrefix, StringComparison.Ordinal)).MaxBy(one => one.Version);
 
     /// <summary>If this fails, it takes back the keys that it has added.</summary>
     private async Task<SiloAnswer> AddAndSwitch(SecretRequest password)

@@ -98,6 +98,10 @@ internal sealed record VolumeRequest(
     [Id(15)]
     public bool RemovesKey { get; init; }
 
+    /// <summary>The same in all requests that succeed or fail together; see <see cref="JointOperations"/>.</summary>
+    [Id(16)]
+    public string? Party { get; init; }
+
     /// <summary>The copy whose backups are meant.</summary>
     public (string ServiceId, int Number) Subject => From?.Split('#') is [var id, var number]
         ? ("/" + id, int.Parse(number, System.Globalization.CultureInfo.InvariantCulture))

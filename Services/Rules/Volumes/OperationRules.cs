@@ -11,7 +11,7 @@ namespace MesosOrleans.Services;
 /// </summary>
 internal sealed class OperationRules(
     SchedulerState state, OperationTable operations, VolumeSwitch switches, StopGate gate, OperationDeadlines deadlines,
-    StepOutcomes outcomes)
+    StepOutcomes outcomes, JointOperations joint)
 {
     /// <summary>Bounds the launches that are repeated because they have not reached their agent.</summary>
     private const int MaxLaunches = 20;
@@ -47,7 +47,7 @@ internal sealed class OperationRules(
         else if (operation.PausedAt is not null)
         {
             switches.StopUsers(operation);
-            if (operation.Step == VolumeStep.Switch && switches.TrySwitch(operation)) Succeed(operation);
+            if (operation.Step == VolumeStep.Switch && joint.MaySwitch(operation) && switches.TrySwitch(operation)) Succeed(operation);
         }
     }
 
@@ -153,6 +153,7 @@ internal sealed class OperationRules(
         var request = operation.Request;
         if (_table.Find(request.ServiceId) is not { } service) return $"{request.ServiceId} was removed.";
         if (deadlines.Of(operation) <= _table.Now) return deadlines.Describe(operation);
+        if (joint.FailureOf(operation) is { } ofPartner) return ofPartner;
         if (request.FormerInstance is { } former && switches.FindFormer(former) is null) return "The former volume is gone.";
         if (operation is { Step: VolumeStep.Verify, Backup: null }) return $"No such backup of {request.CopyName} is known.";
         if (!request.ReadsVolumes || operation.Step is VolumeStep.Check or VolumeStep.Prune) return null;

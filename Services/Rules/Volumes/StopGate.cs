@@ -6,7 +6,7 @@ namespace MesosOrleans.Services;
 /// Says when an operation may stop its copy. As in a drain, one copy of a service stops at a time, and none during an update. The runs of
 /// jobs that mount the volume are never stopped: they end first, while the services go on, and no further ones start.
 /// </summary>
-internal sealed class StopGate(SchedulerState state, OperationTable operations)
+internal sealed class StopGate(SchedulerState state, OperationTable operations, JointOperations joint)
 {
     /// <summary>An operation fails if it has waited this long.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromHours(1);
@@ -29,14 +29,15 @@ internal sealed class StopGate(SchedulerState state, OperationTable operations)
     }
 
     /// <summary>Why the copy may not stop yet, or null.</summary>
-    public string? WaitOf(VolumeOperation operation) => IsAhead(operation) ? WaitForServices(operation) ?? WaitForJobs(operation) : null;
+    public string? WaitOf(VolumeOperation operation) =>
+        IsAhead(operation) ? joint.WaitOf(operation) ?? WaitForServices(operation) ?? WaitForJobs(operation) : null;
 
     /// <summary>
     /// Keeps new runs from the volumes that are about to stop. An update may need a run, so a wait for one closes nothing.
     /// </summary>
     public void CloseToJobs()
     {
-        var next = operations.Active.Where(operation => IsAhead(operation) && WaitForServices(operation) is null);
+        var next = operations.Active.Where(one => IsAhead(one) && (joint.WaitOf(one) ?? WaitForServices(one)) is null);
         if (state.Setups.Volumes.CloseToJobs(next.Select(operation => operation.Request.ServiceId))) _table.Turn.Revive = true;
     }
 

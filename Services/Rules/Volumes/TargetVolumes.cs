@@ -96,7 +96,7 @@ internal sealed class TargetVolumes(
         return operation is { Target: null, Request.AgentId: null } ? FitRule.CheckHome(HomeOf(operation, service), pool.AgentId) : null;
     }
 
-    /// <summary>A shared volume follows one that it is mounted with, if that has left their old agent or is leaving it.</summary>
+    /// <summary>A shared volume follows one that it is mounted with. Only a move leaves that behind on an agent in service.</summary>
     private VolumeHome? HomeOf(VolumeOperation operation, ServiceDefinition service)
     {
         if (!GroupVolumes.IsHolder(service)) return _groups.HomeOf(service);
@@ -105,13 +105,16 @@ internal sealed class TargetVolumes(
         {
             var next = operations.ActiveOn(id, 0).Select(one => one.Target?.Task).FirstOrDefault(task => task is not null);
             var place = next ?? state.Services.Find(id)?.HolderOf(0)?.Task;
-            if (place is not null && place.AgentId != operation.Source?.AgentId)
+            if (place is not null && (place.AgentId != operation.Source?.AgentId || Binds(place)))
             {
                 return new(place.AgentId, $"not the volume {id}, which is mounted together with this one");
             }
         }
 
         return null;
+
+        bool Binds(ServiceTask other) => operation.Request.Kind != VolumeOperationKind.Move && other.State != TaskState.Unreachable
+            && !state.Agents.IsDrained(other.AgentId, other.Host);
     }
 
     private ServiceTask FormerCopy(string instance, ServiceState service) =>

@@ -28,11 +28,12 @@ internal sealed class VolumeBook : IWorkload
         _operations = new(_table, stored, access);
         Marks = new(state, principal);
         _backups = new(_table, _operations, stored);
-        _gate = new(state, _operations);
+        var joint = new JointOperations(_operations);
+        _gate = new(state, _operations, joint);
         _deadlines = new(_table, _operations, _gate);
         _switches = new(state, Marks, _gate);
         var outcomes = new StepOutcomes(_table, _operations, _backups);
-        _rules = new(state, _operations, _switches, _gate, _deadlines, outcomes);
+        _rules = new(state, _operations, _switches, _gate, _deadlines, outcomes, joint);
         _drains = new(state, _operations, _rules);
         var targets = new TargetVolumes(state, _operations, Marks, _switches, principal);
         Demands = new HelperDemands(state, _operations, new(state, _operations, targets, _gate, new(_backups, outcomes)), Guard);

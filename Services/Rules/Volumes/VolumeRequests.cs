@@ -1,3 +1,5 @@
+using MesosOrleans.Protocol;
+
 namespace MesosOrleans.Services;
 
 /// <summary>Checks users' requests for volume operations. Whoever may change a service may read and replace its data.</summary>
@@ -9,26 +11,20 @@ internal sealed class VolumeRequests(
 
     public VolumeResult Start(VolumeRequest request)
     {
-        if (state.Services.Find(request.ServiceId) is not { } service || !access.Shows(request.Principal, service.Definition.Task))
+        var (own, refusal) = Admit(request);
+        if (own is null) return refusal!;
+
+        List<VolumeRequest> all = [own];
+        foreach (var companion in LeftBehindBy(own))
         {
-            return VolumeResult.Refused(ServiceRefusal.NotFound, $"Service '{request.ServiceId}' does not exist");
+            var (partner, obstacle) = Follow(own, companion);
+            if (partner is null) return obstacle! with { Message = $"{companion.Id[1..]} is mounted together with it. {obstacle.Message}" };
+
+            all.Add(partner);
         }
 
-        var copy = service.HolderOf(request.Number);
-        if (Denial(request.Principal, service, copy) is { } denial) return VolumeResult.Refused(ServiceRefusal.Forbidden, denial);
-        if (Validate(request, service, copy) is { } error) return VolumeResult.Refused(ServiceRefusal.Invalid, error);
-        if (FindObstacle(request) is { } obstacle) return VolumeResult.Refused(ServiceRefusal.Locked, obstacle);
-        if (request.Kind == VolumeOperationKind.Revert) return Revert(request, service);
-        if (request.RemovesKey && SharesRepository(service))
-        {
-            return VolumeResult.Refused(ServiceRefusal.Locked,
-                "Another service uses this repository with another secret, which may have the "
-                + "same password. Remove the key with 'restic key remove' once that service has its own");
-        }
-
-        if (request.FillsVolumes && !request.ReadsVolumes) CancelBackups(request);
-        var agent = service.Definition.EveryAgent && request.FillsVolumes ? copy!.Task.AgentId : request.AgentId;
-        return new(operations.Add(request with { AgentId = agent }, service));
+        var party = all.Count > 1 ? state.Services.Turn.NewToken() : null;
+        return new(all.ConvertAll(one => Add(one with { Party = party }))[0]);
     }
 
     public VolumeResult Cancel(string id, string? principal)
@@ -90,7 +86,30 @@ internal sealed class VolumeRequests(
         return request.AgentId == copy.Task.AgentId ? $"{request.CopyName} is on {copy.Task.Host} already" : null;
     }
 
-    private VolumeResult Revert(VolumeRequest request, ServiceState service)
+    private static Admission Refuse(ServiceRefusal refusal, string message) => new(null, VolumeResult.Refused(refusal, message));
+
+    private Admission Admit(VolumeRequest request)
+    {
+        if (state.Services.Find(request.ServiceId) is not { } service || !access.Shows(request.Principal, service.Definition.Task))
+        {
+            return Refuse(ServiceRefusal.NotFound, $"Service '{request.ServiceId}' does not exist");
+        }
+
+        var copy = service.HolderOf(request.Number);
+        if (Denial(request.Principal, service, copy) is { } denial) return Refuse(ServiceRefusal.Forbidden, denial);
+        if (Validate(request, service, copy) is { } error) return Refuse(ServiceRefusal.Invalid, error);
+        if (FindObstacle(request) is { } obstacle) return Refuse(ServiceRefusal.Locked, obstacle);
+        if (request.Kind == VolumeOperationKind.Revert) return AdmitRevert(request, service);
+        if (request.RemovesKey && SharesRepository(service))
+        {
+            return Refuse(ServiceRefusal.Locked, "Another service uses this repository with another secret, which may have the same "
+                + "password. Remove the key with 'restic key remove' once that service has its own");
+        }
+
+        return new(service.Definition.EveryAgent && request.FillsVolumes ? request with { AgentId = copy!.Task.AgentId } : request, null);
+    }
+
+    private Admission AdmitRevert(VolumeRequest request, ServiceState service)
     {
         // The volume of an earlier service with this name may be another team's.
         var former = switches.FindFormer(service, request.Number, request.FormerInstance);
@@ -99,17 +118,46 @@ internal sealed class VolumeRequests(
             || access.RefusalForStored(request.Principal, owner!, hasVolumes: true) is not null)
         {
             var wanted = $"former volume {request.FormerInstance}".TrimEnd();
-            return VolumeResult.Refused(ServiceRefusal.Invalid, $"{request.CopyName} has no {wanted}: 'mesos volumes' lists them");
+            return Refuse(ServiceRefusal.Invalid, $"{request.CopyName} has no {wanted}: 'mesos volumes' lists them");
         }
 
         var paths = former.OwnDefinition!.Volumes.Select(volume => volume.ContainerPath);
-        if (!paths.SequenceEqual(service.Definition.Volumes.Select(volume => volume.ContainerPath)))
+        return paths.SequenceEqual(service.Definition.Volumes.Select(volume => volume.ContainerPath))
+            ? new(request with { FormerInstance = former.Task.InstanceId, AgentId = former.Task.AgentId }, null)
+            : Refuse(ServiceRefusal.Invalid, $"The former volumes of {request.CopyName} are {string.Join(", ", paths)}");
+    }
+
+    /// <summary>The shared volumes that are mounted together with this one, and would then be on another machine than it.</summary>
+    private List<ServiceState> LeftBehindBy(VolumeRequest request)
+    {
+        var service = state.Services.Services[request.ServiceId];
+        var source = service.HolderOf(request.Number)?.Task;
+        if (!GroupVolumes.IsHolder(service.Definition) || source is null or { State: TaskState.Unreachable }) return [];
+
+        var leaves = request.Kind == VolumeOperationKind.Move || (request.AgentId ?? source.AgentId) != source.AgentId;
+        var companions = state.Setups.Volumes.Companions(service.Definition).Select(state.Services.Find).OfType<ServiceState>();
+        return leaves ? [.. companions.Where(one => one.HolderOf(0)?.Task.AgentId == source.AgentId)] : [];
+    }
+
+    /// <summary>A move and a revert take such a volume along. An import or a restore has no data for it.</summary>
+    private Admission Follow(VolumeRequest leader, ServiceState companion)
+    {
+        if (leader.Kind is not (VolumeOperationKind.Move or VolumeOperationKind.Revert))
         {
-            return VolumeResult.Refused(ServiceRefusal.Invalid, $"The former volumes of {request.CopyName} are {string.Join(", ", paths)}");
+            return Refuse(ServiceRefusal.Invalid, "Name no agent, and move both afterwards");
         }
 
-        CancelBackups(request);
-        return new(operations.Add(request with { FormerInstance = former.Task.InstanceId, AgentId = former.Task.AgentId }, service));
+        var admission = Admit(leader with { ServiceId = companion.Id, FormerInstance = null });
+        return admission.Request is { } partner && partner.AgentId != leader.AgentId
+            ? Refuse(ServiceRefusal.Invalid, "Its former volume is on another machine: move both there first")
+            : admission;
+    }
+
+    private VolumeOperation Add(VolumeRequest request)
+    {
+        if (request.Kind is VolumeOperationKind.Import or VolumeOperationKind.Restore or VolumeOperationKind.Revert) CancelBackups(request);
+
+        return operations.Add(request, state.Services.Services[request.ServiceId]);
     }
 
     /// <summary>One repository can have several addresses, and an address can be in a secret.</summary>
@@ -163,4 +211,7 @@ internal sealed class VolumeRequests(
             rules.Abort(backup, VolumeOperationState.Cancelled, "The volume is being replaced.");
         }
     }
+
+    /// <summary>The request as it is to be stored, or its refusal.</summary>
+    private sealed record Admission(VolumeRequest? Request, VolumeResult? Refusal);
 }

@@ -106,6 +106,51 @@ public sealed class VolumeUpkeepTests : IClassFixture<VolumeCluster>
         await _cluster.Ada("service stop returner --destroy_volumes");
     }
 
+    [Fact]
+    public async Task Shared_volumes_that_one_service_mounts_move_and_return_together()
+    {
+        await _cluster.Ada("service run -", $$"""
+            id: pair
+            volumes: [{id: left, size: 8}, {id: right, size: 8}]
+            apps:
+              - {id: web, cpus: 0.1, mem: 32, cmd: 'date | tee -a left/log >> right/log; {{Idle}}',
+                 mounts: [{volume: left, path: left}, {volume: right, path: right}] }
+            """);
+        var home = await HostOfWeb();
+
+        await _cluster.Ada("volumes move pair/left.volume#0");
+
+        await Eventually.Holds("the service has moved", async () => await HostOfWeb() == OtherThan(home!));
+        await _cluster.Ada("volumes export pair/left.volume#0 > left.tar");
+        await Mesos.Refused("is mounted together with it", $"volumes import pair/left.volume#0 {home} < left.tar", "ada");
+
+        await _cluster.Ada("volumes revert pair/right.volume#0");
+
+        await Eventually.Holds("the service is back", async () => await HostOfWeb() == home);
+        await _cluster.Ada("service stop pair --group --destroy_volumes");
+
+        async Task<string?> HostOfWeb()
+        {
+            var tasks = (await Mesos.Json("service status pair/web", "ada"))["tasks"]!.AsArray();
+            return (string?)tasks.FirstOrDefault(task => (string?)task!["state"] == "TASK_RUNNING")?["host"];
+        }
+    }
+
+    [Fact]
+    public async Task A_backup_preempts_a_job_that_has_taken_its_room()
+    {
+        await _cluster.Ada("service run -", Service("crowded", Idle, Owner + _cluster.Backup("crowded", "stop: false")));
+        var place = $"--constraints=hostname:IS:{(await _cluster.Copy("crowded")).Host}";
+        await _cluster.Ada($"job run --name=hog --cpus=0.1 --mem=3900 --preemptible --priority=-1 {place} --command='{Idle}' --no-wait");
+        await Eventually.Holds("the job runs", async () => (await _cluster.Ada("tasks")).Contains("hog", StringComparison.Ordinal));
+
+        await _cluster.Ada("volumes backup crowded#0");
+
+        Assert.Contains("reempt", await _cluster.Ada("job status hog"), StringComparison.Ordinal);
+        await _cluster.Ada("job stop hog");
+        await _cluster.Ada("service stop crowded --destroy_volumes");
+    }
+
     private async Task<string[]> SizesOf(string service)
     {
         var rows = (await Mesos.Json("volumes", "ada")).AsArray().Where(row => (string?)row!["service_id"] == service);

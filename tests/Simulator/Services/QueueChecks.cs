@@ -170,8 +170,10 @@ internal sealed class QueueChecks(SimulatedCluster cluster, SimulatedServices se
         cluster.Trace?.Invoke($"the scheduler preempts {task}");
 
         // A victim that frees quota may run on another agent than the held one.
+        var unchanged = services.Store.All(AgentHold.Kind)
+            .Where(hold => turn.Writes.GetValueOrDefault((AgentHold.Kind.Name, hold.Key)) is null);
         agent = turn.Writes.FirstOrDefault(write => write.Value is AgentHold hold && hold.Victims.Contains(task)).Key.Key
-            ?? services.Store.All(AgentHold.Kind).FirstOrDefault(hold => hold.Value.Victims.Contains(task)).Key ?? agent;
+            ?? unchanged.FirstOrDefault(hold => hold.Value.Victims.Contains(task)).Key ?? agent;
         if (services.Store.Find(AgentHold.Kind, agent) is not { } stored)
         {
             cluster.Model.Violate("rule 12", $"{task} is preempted without a stored hold");
