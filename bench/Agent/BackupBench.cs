@@ -18,7 +18,7 @@ internal static class BackupBench
 
     private static async Task<JsonObject> Measure(BenchVolume volume, int runs)
     {
-        await volume.Put("/v2/secrets/key?role=services", new { value = Encoding.UTF8.GetBytes(Password) });
+        await volume.Put("/v2/secrets/key", new { value = Encoding.UTF8.GetBytes(Password) });
         List<(double Restic, double Backup, double Stopped)> turns = [];
         for (var run = 0; run < runs; run++)
         {

@@ -20,10 +20,13 @@ internal static class BackupCatalog
     /// <summary>
     /// Whether the helper's report has the form that the record needs. It runs as its service's user, so it may say anything.
     /// </summary>
-    public static bool IsWellFormed(StepResult result) =>
-        result.Snapshots.Length <= Snapshot.MaxListed && result.Snapshots.All(IsWellFormed) && !result.Damage.Contains(null)
-        && (result.DraftId is null || IsId(result.DraftId)) && result.AfterFailure is not { Length: > MaxFailureLength }
-        && result.RepositoryId is not { Length: > MaxTextLength };
+    public static bool IsWellFormed(StepResult result)
+    {
+        if (result is { AfterFailure.Length: > MaxFailureLength } or { RepositoryId.Length: > MaxTextLength }) return false;
+
+        return result.Snapshots.Length <= Snapshot.MaxListed && result.Snapshots.All(IsWellFormed) && !result.Damage.Contains(null)
+            && (result.DraftId is null || IsId(result.DraftId));
+    }
 
     public static BackupEntry EntryOf(Snapshot snapshot) => new(snapshot.Id, snapshot.Time)
     {

@@ -35,8 +35,11 @@ internal sealed class MoveSteps(StepContext step)
 
     private string ChangedList => step.Scratch.PathOf("changed");
 
-    /// <summary>A file can change and keep its size and time, so these are compared whatever their times say.</summary>
-    private string[] ChangedFiles => [$"--files-from={ChangedList}", "--from0", "--ignore-times", "--force"];
+    /// <summary>
+    /// A file can change and keep its size and time, so these are compared whatever their times say. Only the changed blocks are written,
+    /// which is safe because nothing uses the new volume before the digests agree.
+    /// </summary>
+    private string[] ChangedFiles => [$"--files-from={ChangedList}", "--from0", "--ignore-times", "--inplace", "--force"];
 
     public StepResult SendLive()
     {
