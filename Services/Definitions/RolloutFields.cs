@@ -5,6 +5,9 @@ namespace MesosOrleans.Services.Definitions;
 /// <summary>Reads and writes <c>rollout</c>, which adds to Marathon's strategy of an update.</summary>
 internal static class RolloutFields
 {
+    /// <summary>An answer repeats here a deadline that nobody has named, so that it is still the default when it comes back.</summary>
+    private const string Reported = "defaultDeadlineSeconds";
+
     public static bool IsDefault(ServiceDefinition app) =>
         app.Update is { Canaries: 0, AutoRevert: true, MinHealthySeconds: 0 } && !HasOwnDeadline(app);
 
@@ -22,6 +25,8 @@ internal static class RolloutFields
         rollout.Check(!policy.AutoPromote || policy.Canaries > 0, "autoPromote", "needs canaries");
 
         var given = rollout.Number("deadlineSeconds");
+        if (given == rollout.Number(Reported)) given = null;
+
         var usual = DefaultDeadline(service with { Update = policy });
         var deadline = given ?? usual;
         rollout.Check(deadline == 0 || deadline > policy.MinHealthySeconds, "deadlineSeconds", "must be more than minHealthySeconds");
@@ -40,6 +45,17 @@ internal static class RolloutFields
         return MarathonJson.Fields(
             ("canaries", update.Canaries), ("autoPromote", update.AutoPromote), ("deadlineSeconds", deadline),
             ("autoRevert", update.AutoRevert), ("minHealthySeconds", update.MinHealthySeconds));
+    }
+
+    /// <summary>Adds the deadline in force to an answer, if <see cref="Write"/> has left it out.</summary>
+    public static JsonObject Report(JsonObject answer, ServiceDefinition service)
+    {
+        if (answer["rollout"] is JsonObject rollout && !HasOwnDeadline(service))
+        {
+            rollout.With(("deadlineSeconds", service.Update.DeadlineSeconds), (Reported, service.Update.DeadlineSeconds));
+        }
+
+        return answer;
     }
 
     private static bool HasOwnDeadline(ServiceDefinition app) =>

@@ -13,7 +13,7 @@ internal static class AppWriter
         var json = WriteSettings(app, extras).With(
             ("version", Time(app.Version)),
             ("versionInfo", Fields(("lastScalingAt", Time(app.LastScalingAt)), ("lastConfigChangeAt", Time(app.ConfigVersion)))));
-        return extras ? json : HiddenFieldsLabel.AddTo(json, app);
+        return extras ? RolloutFields.Report(json, app) : HiddenFieldsLabel.AddTo(json, app);
     }
 
     /// <summary>Only the fields that a user sets. A pod has its own spelling.</summary>

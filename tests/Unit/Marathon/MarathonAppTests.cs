@@ -52,7 +52,7 @@ public sealed class MarathonAppTests
 
     [Theory]
     [InlineData("", "'id':'/web','instances':1,'cpus':1,'mem':128,'networks':[{'mode':'host'}],'portDefinitions':[{'name':'default'}]")]
-    [InlineData("'healthChecks':[{}]", "'healthChecks':[{'protocol':'HTTP','portIndex':0}],'rollout':{'deadlineSeconds':null}")]
+    [InlineData("'healthChecks':[{}]", "'healthChecks':[{'protocol':'HTTP','portIndex':0}],'rollout':{'deadlineSeconds':900}")]
     [InlineData("'healthChecks':[{'protocol':'MESOS_HTTP','path':'@x'}]", "'healthChecks':[{'protocol':'MESOS_HTTP','path':'/@x'}]")]
     [InlineData("'rollout':{'deadlineSeconds':0},'everyAgent':true", "'rollout':{'deadlineSeconds':0,'autoRevert':true},'everyAgent':true")]
     [InlineData("'id':'//a/b/','dependencies':['c','../d']", "'id':'/a/b','dependencies':['/a/c','/d']")]
@@ -163,6 +163,16 @@ public sealed class MarathonAppTests
         var next = Read(AppUpdate.Merge(App(stored), Document("'healthChecks':[{'gracePeriodSeconds':1000}]")));
 
         Assert.Equal(expected, next.Update.DeadlineSeconds);
+    }
+
+    [Theory]
+    [InlineData("", false), InlineData("'rollout':{'deadlineSeconds':600}", true)]
+    public void An_answer_shows_the_deadline_in_force_and_comes_back_as_it_was_meant(string stored, bool isNamed)
+    {
+        var answer = AppWriter.Write(App(stored), extras: true);
+
+        Assert.Equal(600, (double)answer["rollout"]!["deadlineSeconds"]!);
+        Assert.Equal(isNamed, Read(answer).Live.NamesDefaultDeadline);
     }
 
     [Fact]

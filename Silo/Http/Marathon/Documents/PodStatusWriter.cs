@@ -9,7 +9,8 @@ internal static class PodStatusWriter
 {
     private const string Stable = "STABLE", Degraded = "DEGRADED";
 
-    public static JsonObject Definition(ServiceDefinition pod) => PodWriter.WriteSettings(pod).With(("version", Time(pod.Version)));
+    public static JsonObject Definition(ServiceDefinition pod) =>
+        RolloutFields.Report(PodWriter.WriteSettings(pod), pod).With(("version", Time(pod.Version)));
 
     public static JsonObject Pod(ServiceStatus status)
     {
