@@ -12,11 +12,11 @@ internal sealed class MoveSteps(StepContext step)
     /// <summary>rsync's exit codes for files that it could not send, and that have vanished.</summary>
     private const int Partial = 23, Vanished = 24;
 
-    /// <summary>In place of ssh, this joins rsync to descriptor 3.</summary>
-    private const string Relay = "--rsh=sh -c 'exec 4<&0; cat <&4 >&3 2>/dev/null & exec cat <&3' relay";
-
     /// <summary>In place of ssh, this writes the server's command line to descriptor 3.</summary>
     private const string NoteArguments = """--rsh=sh -c 'shift; printf "%s\0" "$@" >&3' note""";
+
+    /// <summary>In place of ssh, this joins rsync to descriptor 3. cat would fail on a full socket that does not block.</summary>
+    private static readonly string[] Relay = ["--blocking-io", "--rsh=sh -c 'exec 4<&0; cat <&4 >&3 2>/dev/null & exec cat <&3' relay"];
 
     private static readonly string[] Rsync =
     [
@@ -147,7 +147,7 @@ internal sealed class MoveSteps(StepContext step)
 
     private void Send(string volume, string[] options, bool isLive)
     {
-        string[] words = [.. Rsync, .. options, Relay, $"{volume}/", "peer:."];
+        string[] words = [.. Rsync, .. options, .. Relay, $"{volume}/", "peer:."];
         var rsync =
             Start(ReceiverTimeout, socket => ToolProcess.Start(words, new() { Extra = socket, OnOutput = step.Agent.ReportPercent }));
         var code = rsync.Wait();
