@@ -5,7 +5,7 @@ namespace MesosOrleans.Services;
 
 /// <summary>Launches the next helper of an operation, if an offer suits it.</summary>
 internal sealed class HelperLauncher(
-    SchedulerState state, OperationTable operations, TargetVolumes targets, StopGate gate, StepOrders orders)
+    SchedulerState state, OperationTable operations, OperationRules rules, TargetVolumes targets, StopGate gate, StepOrders orders)
 {
     /// <summary>How long the offers of other agents wait for one from the copy's own.</summary>
     private static readonly TimeSpan HomeWait = TimeSpan.FromSeconds(2);
@@ -29,11 +29,23 @@ internal sealed class HelperLauncher(
         var misfit = side == HelperSide.Target
             ? TryTarget(operation, service, pool)
             : TryBorrower(operation, service, side, pool);
-        if (misfit?.Describe() is { } text)
+        if (misfit?.Describe() is not { } text) return;
+
+        var obstacle = $"{pool.Offer.Hostname} {(text.IsState ? "is" : "has")} {text.Words}";
+        if (side == HelperSide.Target && RulesOutNamedAgent(operation, misfit))
         {
-            operations.Misfits[operation.Id] = $"{pool.Offer.Hostname} {(text.IsState ? "is" : "has")} {text.Words}";
+            rules.Abort(operation, VolumeOperationState.Failed, $"{obstacle}.");
+        }
+        else
+        {
+            operations.Misfits[operation.Id] = obstacle;
         }
     }
+
+    /// <summary>No wait helps then, because the operation can take no other agent.</summary>
+    private static bool RulesOutNamedAgent(VolumeOperation operation, Misfit misfit) =>
+        operation is { Request.AgentId: not null, Target: null }
+        && misfit is Misfit.BrokenConstraint or Misfit.OtherRegion or Misfit.RunByMesos;
 
     private static bool IsPlaceFor(HelperSide side, VolumeOperation operation, CopyState? copy, OfferPool pool) => side switch
     {

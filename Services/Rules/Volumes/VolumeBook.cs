@@ -36,7 +36,8 @@ internal sealed class VolumeBook : IWorkload
         _rules = new(state, _operations, _switches, _gate, _deadlines, outcomes, joint);
         _drains = new(state, _operations, _rules);
         var targets = new TargetVolumes(state, _operations, Marks, _switches, principal);
-        Demands = new HelperDemands(state, _operations, new(state, _operations, targets, _gate, new(_backups, outcomes)), Guard);
+        var launcher = new HelperLauncher(state, _operations, _rules, targets, _gate, new(_backups, outcomes));
+        Demands = new HelperDemands(state, _operations, launcher, Guard);
         Requests = new(state, _operations, _rules, _switches, access);
     }
 
