@@ -72,6 +72,7 @@ mesos_need_for_tests() {
     mesos_need "command -v strace" "which kills an agent at a chosen system call" strace
     mesos_need "command -v restic && command -v rsync" "which back up and move volumes" restic rsync
     mesos_need_from_conda "$MESOS_ROOT/artifacts/restic" restic 'restic=0.18.*' "whose latest release is tested beside Debian's"
+    mesos_need_from_conda "$MESOS_ROOT/artifacts/minio" minio minio-server "which is the S3 server of backups"
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
 }
 
@@ -131,7 +132,6 @@ mesos_need_for_long_tests() {
     mesos_need "/usr/bin/python3 -c 'import marathon'" "which is a client of Marathon's API" python3-marathon
     mesos_need_traefik "$MESOS_ROOT/artifacts/traefik"
     mesos_need_nomad "$MESOS_ROOT/artifacts/nomad"
-    mesos_need_from_conda "$MESOS_ROOT/artifacts/minio" minio minio-server "which is the S3 server of backups"
 }
 
 # mesos_need_proxies FOLDER: installs what `mesos bench router` needs, with traefik in FOLDER.

@@ -35,6 +35,8 @@ public sealed class FullDiskBackupTests(VolumeCluster cluster) : IClassFixture<V
         Assert.Contains("./sealed/image", await cluster.Shell($"tar tf {Name}.tar"), StringComparison.Ordinal);
         Assert.InRange((long)(await cluster.Mesos.Json($"volumes backups {Name}", "ada"))[0]!["bytes"]!, 1, 1 << 20);
 
+        await AssertNoStopWhileTheDiskFills();
+
         File.Delete($"{cluster.Mesos.Folder}/{C}/filler");
         await cluster.Ada($"volumes restore {Name}#0");
 
@@ -44,6 +46,20 @@ public sealed class FullDiskBackupTests(VolumeCluster cluster) : IClassFixture<V
         await cluster.Ada($"service stop {Name} --destroy_volumes");
         cluster.Agent(C).Signal("TERM");
         await cluster.Agent(C).Exit();
+    }
+
+    /// <summary>A writer takes the room that the agent has freed for the helper that saves, which is the second.</summary>
+    private async Task AssertNoStopWhileTheDiskFills()
+    {
+        var before = await cluster.Copy(Name);
+        cluster.Hold("2");
+        await cluster.Ada($"volumes backup {Name}#0 --no-wait");
+        await cluster.Reached("2");
+        await cluster.Shell($"cat /dev/zero >> {C}/filler || true");
+        cluster.Release("2");
+
+        Assert.Contains("keeps filling the disk", (string?)(await cluster.Outcome(Name))["message"], StringComparison.Ordinal);
+        Assert.Equal(before, await cluster.Copy(Name));
     }
 
     private Task<string> Describe(string volume) =>

@@ -137,6 +137,32 @@ public sealed class VolumeUpkeepTests : IClassFixture<VolumeCluster>
     }
 
     [Fact]
+    public async Task A_move_to_an_agent_that_a_constraint_rules_out_fails_at_once_and_leaves_nothing()
+    {
+        await _cluster.Ada("service run -", Service("pinned", Idle, Owner + $"constraints: [[hostname, IS, '{A}']],"));
+        var before = await _cluster.Copy("pinned");
+
+        await Mesos.Refused($"{B} is ruled out by the constraint hostname:IS:{A}", $"volumes move pinned#0 {B}", "ada");
+
+        Assert.Equal(before, await _cluster.Copy("pinned"));
+        Assert.Empty(_cluster.VolumesOn(B, "pinned"));
+        await _cluster.Ada("service stop pinned --destroy_volumes");
+    }
+
+    [Fact, Trait("Category", "Long")]
+    public async Task A_move_of_so_many_files_that_their_requests_fill_the_connection_succeeds()
+    {
+        await _cluster.Ada("service run -", Service("crumbs", Idle, Owner));
+        var before = await _cluster.Copy("crumbs");
+        await _cluster.Shell($"cd '{before.Directory}'; seq 40000 | split -l 1 -a 4");
+
+        await _cluster.Ada($"volumes move crumbs#0 {OtherThan(before.Host)}");
+
+        Assert.Equal(40_000, Directory.GetFiles((await _cluster.Copy("crumbs")).Directory).Length);
+        await _cluster.Ada("service stop crumbs --destroy_volumes");
+    }
+
+    [Fact]
     public async Task A_backup_preempts_a_job_that_has_taken_its_room()
     {
         await _cluster.Ada("service run -", Service("crowded", Idle, Owner + _cluster.Backup("crowded", "stop: false")));

@@ -22,6 +22,9 @@ public sealed class TcpRelay : IDisposable
 
     public string Address { get; }
 
+    /// <summary>A later connection ends once its server has sent this many bytes.</summary>
+    public long MaxAnswerBytes { get; set; } = long.MaxValue;
+
     /// <summary>Chooses the servers of later connections.</summary>
     public void PointAt(params string[] servers) => _servers = [.. servers.Select(IPEndPoint.Parse)];
 
@@ -40,15 +43,18 @@ public sealed class TcpRelay : IDisposable
         _listener.Dispose();
     }
 
-    private static async Task Copy(NetworkStream from, NetworkStream to, Generation generation)
+    private static async Task Copy(NetworkStream from, NetworkStream to, Generation generation, long allowed)
     {
         var buffer = new byte[64 << 10];
         for (var count = await from.ReadAsync(buffer); count > 0; count = await from.ReadAsync(buffer))
         {
             if (!generation.IsSilent)
             {
-                await to.WriteAsync(buffer.AsMemory(0, count));
+                await to.WriteAsync(buffer.AsMemory(0, (int)Math.Min(count, allowed)));
             }
+
+            allowed -= count;
+            if (allowed <= 0) return;
         }
     }
 
@@ -68,8 +74,8 @@ public sealed class TcpRelay : IDisposable
         using TcpClient near = accepted, far = new();
         if (_cut.Task.IsCompleted) return;
         await far.ConnectAsync(server);
-        var up = Copy(near.GetStream(), far.GetStream(), generation);
-        var down = Copy(far.GetStream(), near.GetStream(), generation);
+        var up = Copy(near.GetStream(), far.GetStream(), generation, long.MaxValue);
+        var down = Copy(far.GetStream(), near.GetStream(), generation, MaxAnswerBytes);
         await Task.WhenAny(up, down, _cut.Task, generation.Broken.Task);
     }
 
