@@ -3,7 +3,7 @@ using MesosOrleans.VolumeHelpers;
 using MesosOrleans.VolumeSteps;
 
 // Does one step of a volume operation. The scheduler runs it as a task of the service's user, with the volumes at .volumes/N.
-// The agent reports the result file after a success, and the end of standard error after a failure.
+// The agent reports the result file after a success. After a failure that file has the cause, or else standard error has.
 if (args is not [var work] || StepJson.Read<StepOrder>(Environment.GetEnvironmentVariable(StepOrder.Variable) ?? "") is not { } order)
 {
     Console.Error.WriteLine($"Only the scheduler starts {HelperProtocol.Program}; see 'mesos volumes --help'.");
@@ -21,8 +21,8 @@ try
 }
 catch (Exception e) when (e is StepException or IOException or UnauthorizedAccessException)
 {
-    Console.Error.WriteLine(e.Message);
     step.Scratch.Remove();
+    StepContext.Fail(e.Message);
     return 1;
 }
 

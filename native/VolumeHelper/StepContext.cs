@@ -39,6 +39,14 @@ internal sealed class StepContext(StepOrder order)
         file.Write(Encoding.UTF8.GetBytes(StepJson.Write(result)));
     }
 
+    /// <summary>A full disk takes no more output, but the result has its room.</summary>
+    public static void Fail(string cause)
+    {
+        Console.Error.WriteLine(cause);
+        using var file = File.OpenWrite(HelperProtocol.ResultFile);
+        file.Write(Encoding.UTF8.GetBytes(cause));
+    }
+
     private static string Resolve(string path)
     {
         using var directory = DirectoryHandle.Open(path);

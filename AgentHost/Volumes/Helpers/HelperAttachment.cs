@@ -73,9 +73,14 @@ internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachme
 
         var isSuccess = !end.IsLimitation && end.Exit.ExitCode == 0;
         var afterFailure = await RunAfter(framework, helper.Hooks);
-        if (!isSuccess) return (end, OutputFileStore.Tail(sandbox.Errors, 0, MaxErrorBytes));
+        var resultFile = Path.Combine(sandbox.Directory, HelperProtocol.ResultFile);
+        if (!isSuccess)
+        {
+            var cause = end.Exit.ExitCode == 1 ? OutputFileStore.Tail(resultFile, 0, MaxErrorBytes) : null;
+            return (end, string.IsNullOrEmpty(cause) ? OutputFileStore.Tail(sandbox.Errors, 0, MaxErrorBytes) : cause);
+        }
 
-        var output = OutputFileStore.Tail(Path.Combine(sandbox.Directory, HelperProtocol.ResultFile), 0, HelperProtocol.MaxResultBytes);
+        var output = OutputFileStore.Tail(resultFile, 0, HelperProtocol.MaxResultBytes);
         return afterFailure is not null && StepJson.Read<StepResult>(output ?? "") is { } result
             ? (end, StepJson.Write(result with { AfterFailure = afterFailure }))
             : (end, output);

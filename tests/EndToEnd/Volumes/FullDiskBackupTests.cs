@@ -58,7 +58,8 @@ public sealed class FullDiskBackupTests(VolumeCluster cluster) : IClassFixture<V
         await cluster.Shell($"cat /dev/zero >> {C}/filler || true");
         cluster.Release("2");
 
-        Assert.Contains("keeps filling the disk", (string?)(await cluster.Outcome(Name))["message"], StringComparison.Ordinal);
+        var message = (string)(await cluster.Outcome(Name))["message"]!;
+        Assert.True(message.Contains("keeps filling the disk", StringComparison.Ordinal), message);
         Assert.Equal(before, await cluster.Copy(Name));
     }
 
