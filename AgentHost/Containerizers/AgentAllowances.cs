@@ -14,7 +14,11 @@ internal static class AgentAllowances
     public static AgentAllowance Of(FlagValues flags, bool hasProgram)
     {
         var command = flags.Get(ContainerizerFlags.ContainerizerPath);
-        return new(PrivilegesOf(flags, command), hasProgram && !BundledContainerizer.IsNamedBy(command));
+        var isForeign = hasProgram && !BundledContainerizer.IsNamedBy(command);
+        var hasEngine = flags.Get(ContainerizerFlags.Containerizers)?.Contains(ContainerizerPlan.Docker) == true;
+        var runsOci = flags.Get(ImageFlags.Providers) is not null && !hasEngine && !isForeign;
+        var privileges = PrivilegesOf(flags, command);
+        return new(runsOci ? privileges.Add(Privileges.UserNamespace) : privileges, isForeign);
     }
 
     private static ImmutableArray<string> PrivilegesOf(FlagValues flags, string? command)

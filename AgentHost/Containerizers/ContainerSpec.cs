@@ -56,6 +56,18 @@ internal sealed record ContainerSpec
     /// <summary>Who it runs as; null is the agent's own user.</summary>
     public string? User { get; init; }
 
+    /// <summary>Set if <see cref="User"/> is a team's.</summary>
+    public TeamIdentity? Team { get; init; }
+
+    /// <summary>Whether it, or what it starts, runs in its team's user namespace.</summary>
+    public bool KeepsOwners { get; init; }
+
+    /// <summary>The first process of its parent, if both are walled in and have no image.</summary>
+    public Mesos.ProcessMark? ParentProcess { get; init; }
+
+    /// <summary>What it needs inside its team's walls, besides its sandbox and its own volumes.</summary>
+    public ImmutableArray<string> KeptPaths { get; init; } = [];
+
     /// <summary>What it may use at first.</summary>
     public required Resources Resources { get; init; }
 

@@ -31,6 +31,9 @@ internal sealed record ContainerizerPlan(ImmutableArray<string> Order, bool HasD
     /// <summary>The same for the agent's own gate. The masters have decided what a foreign program may be asked for.</summary>
     public ImmutableArray<string> AllowedPrivileges => HasForeignProgram ? Privileges.Names : Allowance.Privileges;
 
+    /// <summary>Whether a team's images run in the team's user namespace.</summary>
+    public bool HasUserNamespaces => Allowance.Privileges.Contains(Privileges.UserNamespace);
+
     public bool HasExternal => Order.Contains(External);
 
     public bool HasMesos => Order.Contains(Mesos);

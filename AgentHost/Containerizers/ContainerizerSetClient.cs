@@ -26,7 +26,7 @@ internal sealed class ContainerizerSetClient(
     {
         if (spec.Container is { RlimitInfo.IsEmpty: false } container)
         {
-            var isRoot = ContainerUserClient.Account(spec.User) is { } account ? account.UserId == 0 : Environment.IsPrivilegedProcess;
+            var isRoot = ContainerUserClient.AccountOf(spec) is { } account ? account.UserId == 0 : Environment.IsPrivilegedProcess;
             var invalid = Rlimit.Validate(container.RlimitInfo)
                 ?? Rlimit.CheckCeilings(Rlimit.Of(container), plan.MaxRlimits, isRoot ? null : Launcher.Native.HardLimit);
             if (invalid is not null) throw new ContainerizerException(invalid);

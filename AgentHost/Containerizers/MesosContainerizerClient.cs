@@ -18,15 +18,16 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="monitor">Is told of every container.</param>
 /// <param name="time">For statistics.</param>
 /// <param name="slice">Takes the commands that outlive the agent.</param>
+/// <param name="walls">Says what a team's command may see.</param>
 internal sealed class MesosContainerizerClient(
     SpareLaunchersService launcher, IsolatorSet isolators, IFetcher fetcher, ContainerMonitorService monitor, TimeProvider time,
-    SystemdSlice? slice = null) : IContainerizer
+    SystemdSlice? slice = null, Teams.TeamWalls? walls = null) : IContainerizer
 {
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
         if (spec.Command.Length == 0)
             throw new ContainerizerException("the command is empty: set its 'value', or use an image that has an entry point");
-        var account = ContainerUserClient.Account(spec.User);
+        var account = ContainerUserClient.AccountOf(spec);
         var isolations = ImmutableArray.CreateBuilder<IIsolation>(isolators.All.Length);
         LaunchedTask? task = null;
         try
@@ -34,7 +35,7 @@ internal sealed class MesosContainerizerClient(
             foreach (var isolator in isolators.Of(spec)) isolations.Add(isolator.Prepare(spec));
             await Fetch(spec, account, cancel);
             if (account is not null) VolumeReach.Demand(spec.PersistentVolumes, account);
-            var launch = LaunchOf(spec, account, isolations);
+            var launch = LaunchOf(spec, account, isolations) with { Walls = walls?.Of(spec, account) };
             if (spec.Logs is { } logs) launch = WithRotation(launch, logs.For(spec.Environment), spec.RunsGroups);
             if (spec.Checkpoint && slice is not null) launch = launch with { Isolation = slice.AddTo(launch.Isolation) };
             task = launcher.Launch(launch);

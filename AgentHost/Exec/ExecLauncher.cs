@@ -7,7 +7,8 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.AgentHost.Exec;
 
 /// <summary>Reaches into running containers, for exec sessions and health checks.</summary>
-internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? external = null, Networks.NetworkTable? networks = null)
+internal sealed class ExecLauncher(
+    TaskLauncherClient launcher, ExternalExec? external = null, Networks.NetworkTable? networks = null, Teams.TeamDirectory? teams = null)
 {
     public async Task<bool> CanEnter(IContainer container, CancellationToken cancel) =>
         container is not ExternalContainer || await external!.IsSupported(cancel);
@@ -26,13 +27,11 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
         : container is ExternalContainer ? await external!.FindNetwork(container, cancel)
         : TaskNetwork.Host;
 
-    private static LaunchSpec LaunchOf(MesosContainer? container, ExecSpec spec)
+    private LaunchSpec LaunchOf(MesosContainer? container, ExecSpec spec)
     {
         if (container is { HasFirstProcess: false }) throw new IOException("the task's command has ended");
 
-        var account = spec.User is { } user
-            ? UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more")
-            : null;
+        var account = spec.User is { } user ? AccountOf(user) : null;
         var variables = new Dictionary<string, string>(spec.Environment, StringComparer.Ordinal);
         foreach (var variable in spec.Command.Environment) variables[variable.Name] = variable.Reveal();
         return new LaunchSpec
@@ -56,6 +55,10 @@ internal sealed class ExecLauncher(TaskLauncherClient launcher, ExternalExec? ex
             },
         };
     }
+
+    private UserAccount AccountOf(string user) => teams?.Find(user) is { IsOfCluster: true } team
+        ? ContainerUserClient.OfCluster(user, team.FirstId)
+        : UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more");
 
     // The process tells, because a restarted agent may have other isolators than the one that launched the task.
     private static bool HasNamespaces(int pid)

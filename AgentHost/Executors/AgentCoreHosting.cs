@@ -42,6 +42,7 @@ internal static class AgentCoreHosting
             .AddSingleton(given => SettingsOf(flags, workDirectory, pid, given.GetRequiredService<ContainerizerPlan>()) with
             {
                 Logs = logs,
+                Teams = given.GetRequiredService<Teams.TeamDirectory>(),
                 Leases = given.GetService<Routes.LinkLeases>(),
                 Vault = given.GetRequiredService<SecretVault>(),
                 AgentHosts = [identity.Info.Hostname, identity.Info.Ip!],
@@ -57,6 +58,9 @@ internal static class AgentCoreHosting
             .AddSingleton(given => new SecretVault(
                 flags.Get(AgentFlags.SecretsDir), $"{new CheckpointLayout(workDirectory).Meta}/secrets_path",
                 given.GetRequiredService<FailureInstruments>()))
+            .AddSingleton(_ => new Teams.TeamDirectory(workDirectory))
+            .AddSingleton(given => new Teams.TeamWalls(
+                workDirectory, flags.Get(AgentFlags.SharedPaths) ?? [], given.GetRequiredService<Teams.TeamDirectory>()))
             .AddSingleton<SecretFiles>().AddSingleton<Tasks.TaskPreparer>()
             .AddSingleton<ContainerRunsService>()
             .AddSingleton<TaskChecksService>()

@@ -154,7 +154,7 @@ internal sealed partial class ContainerRunsService(
     }
 
     /// <summary>Gives a container more volumes once it runs. If it ends first, its end settles the tasks.</summary>
-    public async Task AttachVolumes(AgentAction.Attach attach, string? user)
+    public async Task AttachVolumes(AgentAction.Attach attach, string? user, TeamIdentity? team)
     {
         var id = attach.Executor.Container;
         var claims = volumes.Claim(attach.Executor.Sandbox, attach.Volumes);
@@ -166,7 +166,7 @@ internal sealed partial class ContainerRunsService(
 
         try
         {
-            var mounts = await volumes.Attach(claims, ContainerUserClient.Account(user), CancellationToken.None);
+            var mounts = await volumes.Attach(claims, ContainerUserClient.Account(user, team), CancellationToken.None);
             VolumeLinks.VerifyVisible(mounts, container);
             _events.Attached(attach, null);
         }
@@ -254,7 +254,7 @@ internal sealed partial class ContainerRunsService(
             spec = spec is { SecretsOf: null, Setup: null } ? spec : preparer!.Prepare(spec);
             spec = run.Claims.IsEmpty ? spec : spec with
             {
-                PersistentVolumes = await volumes.Attach(run.Claims, ContainerUserClient.Account(run.Spec.User), either.Token),
+                PersistentVolumes = await volumes.Attach(run.Claims, ContainerUserClient.AccountOf(run.Spec), either.Token),
             };
             var container = await Launch(spec, either.Token);
             if (run.Begun(container))

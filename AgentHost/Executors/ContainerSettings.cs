@@ -43,6 +43,8 @@ internal sealed record ContainerSettings
 
     public Routes.LinkLeases? Leases { get; init; }
 
+    public Teams.TeamDirectory? Teams { get; init; }
+
     /// <summary>Whether tasks run as their own user (<c>--switch_user</c>).</summary>
     public bool SwitchUser { get; init; } = true;
 
@@ -78,6 +80,7 @@ internal sealed record ContainerSettings
         var command = executor.Info.Command;
         var outlives = Checkpoint && executor.Framework.Info.Checkpoint;
         var container = executor.IsCommand ? start.Task.Container : executor.Info.Container;
+        Teams?.Learn(start.Task.Grant);
         return new ContainerSpec
         {
             Id = executor.Container,
@@ -93,6 +96,8 @@ internal sealed record ContainerSettings
             Directory = executor.Sandbox.Directory,
             Environment = TaskEnvironment.Of(this, executor, start.Task),
             User = UserOf(executor),
+            Team = TeamOf(executor),
+            KeepsOwners = start.Task.Setup?.Helper?.KeepsOwners ?? KeepsOwners(executor, start.Task),
             Resources = start.Resources,
             Limits = start.Limits,
             Container = container,
@@ -116,6 +121,8 @@ internal sealed record ContainerSettings
     {
         var (framework, command) = (executor.Framework.Info, task.Command!);
         var sandbox = (executor.Sandbox with { Container = id }).Directory;
+        var user = TaskUser.Of(framework, command, SwitchUser, AgentUser);
+        Teams?.Learn(task.Grant);
         return new ContainerSpec
         {
             Id = id,
@@ -130,7 +137,9 @@ internal sealed record ContainerSettings
             Uris = command.Uris,
             Directory = sandbox,
             Environment = TaskEnvironment.OfNested(this, executor, task, sandbox),
-            User = TaskUser.Of(framework, command, SwitchUser, AgentUser),
+            User = user,
+            Team = Teams?.Find(user),
+            KeepsOwners = Containerizers.HasUserNamespaces && HasImage(command, task.Container),
             Resources = task.Resources,
             Container = task.Container,
             CommandContainer = command.Container,
@@ -189,6 +198,7 @@ internal sealed record ContainerSettings
         owner = owner with
         {
             IsPrivileged = owner.IsPrivileged || TaskUser.Of(framework, command, SwitchUser, AgentUser) is null,
+            IsOfTeam = Teams?.Find(owner.User) is not null,
             HasImage = HasImage(command, container),
         };
         return owner.With(command, container, resources);
@@ -198,6 +208,16 @@ internal sealed record ContainerSettings
 
     /// <summary>Null for the agent's own user.</summary>
     public string? UserOf(AgentExecutor executor) => TaskUser.Of(executor.Framework.Info, executor.Info.Command, SwitchUser, AgentUser);
+
+    public TeamIdentity? TeamOf(AgentExecutor executor) => Teams?.Find(UserOf(executor));
+
+    /// <summary>The default executor holds a pod's volumes for the pod's images.</summary>
+    private bool KeepsOwners(AgentExecutor executor, TaskInfo first)
+    {
+        var isForTask = executor.IsCommand || executor.Info.Type is ExecutorType.Default;
+        var hasImage = isForTask ? HasImage(first.Command, first.Container) : HasImage(executor.Info.Command, executor.Info.Container);
+        return hasImage && Containerizers.HasUserNamespaces;
+    }
 
     private ExternalRequest ExternalOf(AgentExecutor executor, TaskInfo task) => new()
     {

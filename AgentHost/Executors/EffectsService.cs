@@ -128,7 +128,7 @@ internal sealed partial class EffectsService(
                 containers.Resize(resize.Container, resize.Resources, resize.Limits);
                 break;
             case AgentAction.Attach attach:
-                _ = containers.AttachVolumes(attach, settings.UserOf(attach.Executor));
+                _ = containers.AttachVolumes(attach, settings.UserOf(attach.Executor), settings.TeamOf(attach.Executor));
                 break;
             case AgentAction.Detach detach:
                 containers.DetachVolumes(detach.Container, detach.Task);

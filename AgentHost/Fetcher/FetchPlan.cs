@@ -94,7 +94,7 @@ internal static class FetchPlan
             "http" or "https" => new FetchSource.Http(Parsed(value, shown)),
             "ftp" => new FetchSource.Ftp(Parsed(value, shown), IsEncrypted: false),
             "ftps" => new FetchSource.Ftp(Parsed("ftp" + value[mark..], shown), IsEncrypted: true),
-            "hdfs" or "hftp" or "s3" or "s3n" or "s3a" => new FetchSource.Hadoop(value),
+            var scheme when Protocol.Privileges.IsHadoopScheme(scheme) => new FetchSource.Hadoop(value),
             var scheme => throw Refused(
                 shown, $"the scheme '{scheme}' is not supported: "
                     + "expected a path, or a URI of file, http, https, ftp, ftps, hdfs, hftp, s3, s3n or s3a"),

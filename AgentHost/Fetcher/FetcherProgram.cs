@@ -20,6 +20,9 @@ internal static class FetcherProgram
     /// <summary>The word that makes the agent's program this one.</summary>
     public const string Word = "fetch";
 
+    /// <summary>The number of a user that the cluster has made, which the machine cannot look up.</summary>
+    public const string UserId = "MESOS_FETCHER_USER_ID";
+
     private const int Failed = 1;
     private const string CacheDirectory = "MESOS_FETCHER_CACHE_PATH", CacheSize = "MESOS_FETCHER_CACHE_BYTES";
     private const string SizeLimit = "MESOS_FETCHER_LIMIT_BYTES", StallTimeout = "MESOS_FETCHER_STALL_MS";
@@ -44,7 +47,11 @@ internal static class FetcherProgram
             var launcher = new TaskLauncherClient(NullLogger<TaskLauncherClient>.Instance);
             using var fetcher = new FetcherService(SettingsOf(), launcher, TimeProvider.System);
             var user = Environment.GetEnvironmentVariable("MESOS_USER");
-            var account = ContainerUserClient.Account(string.IsNullOrEmpty(user) || user == Environment.UserName ? null : user);
+            if (string.IsNullOrEmpty(user) || user == Environment.UserName) user = null;
+
+            var account = user is not null && Number(UserId) is { } id
+                ? ContainerUserClient.OfCluster(user, (uint)id)
+                : ContainerUserClient.Account(user);
             await fetcher.Fetch(new FetchRequest { Uris = uris, Directory = directory, Account = account }, CancellationToken.None);
             return 0;
         }

@@ -21,9 +21,6 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
     private readonly System.Collections.Concurrent.ConcurrentDictionary<string, SemaphoreSlim> _extractions = [];
     private readonly HttpDownloadClient _http = new(settings.StallTimeout);
     private readonly ProgramClient _programs = new(launcher, settings.Environment);
-
-    // What runs as a task's user can read its own environment.
-    private readonly ProgramClient _programsOfUsers = new(launcher, settings.Environment.Where(one => one.Key == "PATH").ToDictionary());
     private readonly FetcherCache? _cache = FetcherCache.Of(settings, time);
 
     public async Task Fetch(FetchRequest request, CancellationToken cancel)
@@ -152,7 +149,7 @@ internal sealed class FetcherService(FetchSettings settings, TaskLauncherClient 
         switch (source)
         {
             case FetchSource.LocalFile local:
-                await new LocalFileClient(_programsOfUsers).Copy(local, target, request.Account, request.Directory, budget, cancel);
+                await LocalFileClient.Copy(local, target, request.Account, budget, cancel);
                 return;
             case FetchSource.Hadoop hadoop:
                 await new HadoopClient(_programs, settings).Copy(hadoop, target, request.Directory, budget, cancel);

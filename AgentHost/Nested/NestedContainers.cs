@@ -117,7 +117,7 @@ internal sealed partial class NestedContainers(
             var parentSandbox = (child.Sandbox with { Container = child.Parent }).Directory;
             CreateSandbox(child.Sandbox);
             if (plan.Link is { } place)
-                ParentVolumes.LinkSandbox(parentSandbox, place, child.Sandbox, ContainerUserClient.Account(plan.ParentUser));
+                ParentVolumes.LinkSandbox(parentSandbox, place, child.Sandbox, plan.FindParentAccount());
             var spec = plan.Spec.With(volumes.Attach(plan, parentSandbox));
             if (child.RunDirectory is { } run) NestedRecordStore.Write(run, child.Record);
             ResizeParent(child);

@@ -24,7 +24,11 @@ internal sealed record NestedPlan(NestedRecord Record, ContainerSpec Spec)
     /// <summary>Null for the agent's own user.</summary>
     public string? ParentUser { get; init; }
 
+    public TeamIdentity? ParentTeam { get; init; }
+
     public bool HasImage { get; init; }
+
+    public UserAccount? FindParentAccount() => ContainerUserClient.Account(ParentUser, ParentTeam);
 }
 
 /// <summary>
@@ -63,16 +67,24 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
             Limits = share?.ToLimits() ?? default,
             SharesCgroups = share is null,
             ParentCgroups = share is null ? ((MesosContainer)parent).Memberships : [],
+            ParentProcess = settings.TeamOf(executor) is not null && parent is MesosContainer { Pid: { } pid, StartTime: { } ticks }
+                ? new(pid, ticks)
+                : null,
         };
 
         var layout = new VolumeLayout(settings.WorkDirectory);
+        ImmutableArray<VolumeUse> parentVolumes =
+            [.. layout.UsesOf(executor.Info), .. executor.Launched.Values.SelectMany(one => layout.UsesOf(one.Info))];
+        if (own is { Isolation: GroupIsolation.Cgroups }) spec = spec with { KeptPaths = PathsOf(executor, parentVolumes) };
+
         var user = WorkOwner.Of(executor.Framework.Info, task.Command!.User, null).User;
         return new(new(name, user, share) { Task = own?.TaskId.Value }, spec)
         {
             Link = own is null ? $"containers/{name}" : task == own ? GroupPlace.Of(own.TaskId) : null,
             Volumes = task == own ? layout.NestedUsesOf(own) : [],
-            ParentVolumes = [.. layout.UsesOf(executor.Info), .. executor.Launched.Values.SelectMany(one => layout.UsesOf(one.Info))],
+            ParentVolumes = parentVolumes,
             ParentUser = settings.UserOf(executor),
+            ParentTeam = settings.TeamOf(executor),
             HasImage = hasImage,
         };
     }
@@ -92,6 +104,13 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
         var image = new ContainerImage { Type = ImageType.Docker, Docker = new(parent.Image) };
         return (container ?? new() { Type = ContainerType.Mesos }) with { Mesos = new() { Image = image }, Raw = [] };
     }
+
+    /// <summary>A task that has only cgroups of its own runs in its executor's sandbox, with that one's volumes.</summary>
+    private ImmutableArray<string> PathsOf(AgentExecutor executor, ImmutableArray<VolumeUse> volumes) =>
+    [
+        executor.Sandbox.Directory, Path.Combine(VolumeLink.Root(settings.WorkDirectory), executor.Container.Value),
+        .. volumes.Where(use => !use.IsReadOnly).Select(use => use.Directory),
+    ];
 
     private TaskInfo TaskOf(AgentExecutor executor, ProcessRequest parent, SlaveId slave, LaunchContainerCall call, TaskInfo? own)
     {

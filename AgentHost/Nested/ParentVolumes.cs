@@ -23,7 +23,7 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
     /// <summary>Call this while the container's sandbox is new. Returns its container without PARENT volumes.</summary>
     public ContainerInfo? Attach(NestedPlan plan, string parentSandbox)
     {
-        var (spec, user) = (plan.Spec, ContainerUserClient.Account(plan.Spec.User));
+        var (spec, user) = (plan.Spec, ContainerUserClient.AccountOf(plan.Spec));
         if (spec.Container is not { } container) return null;
         var isShared = container.Volumes.ToLookup(volume => ContainerSupport.ParentPathOf(volume) is not null);
         if (!isShared[true].Any()) return container;
@@ -40,15 +40,17 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
             var persistent = plan.ParentVolumes.FirstOrDefault(use => $"{path}/".StartsWith($"{use.Place}/", StringComparison.Ordinal));
             var isReadOnly = volume.Mode == VolumeMode.Ro || persistent?.IsReadOnly == true;
             var isLink = !plan.HasImage && !volume.ContainerPath.StartsWith('/');
-            using var source = Open(parentSandbox, path, persistent, ContainerUserClient.Account(plan.ParentUser));
+            using var source = Open(parentSandbox, path, persistent, plan.FindParentAccount());
 
             // A link is enough if it leads only where the user may go anyway, so an agent without root can run such a pod.
+            // A team's container does not see its parent's sandbox.
             var target = Path.Combine(parentSandbox, path);
-            if (!isLink || isReadOnly || spec.User != plan.ParentUser)
+            if (!isLink || isReadOnly || spec.User != plan.ParentUser || spec.Team is not null)
             {
                 if (!hasFolder) CreateFolder(folder, user);
                 hasFolder = true;
-                var takesOwnership = persistent is { IsShared: false } && !isReadOnly && plan.ParentUser is null;
+                var mayChooseOwner = plan.ParentUser is null || (user is { KeepsOwners: true } && spec.User == plan.ParentUser);
+                var takesOwnership = persistent is { IsShared: false } && !isReadOnly && mayChooseOwner;
                 target = $"{folder}/{index}{VolumeLink.SuffixOf(takesOwnership, takesFiles: IsPrivate(source))}";
                 Mounts.BindAt(source.ProcPath, target, isReadOnly);
             }

@@ -10,6 +10,7 @@ internal static unsafe class NetworkNamespace
 {
     private const int InternetFamily = 2, Datagrams = 2, SetInterfaceFlags = 0x8914, Up = 1;
     private const string FirstUnprivilegedPort = "/proc/sys/net/ipv4/ip_unprivileged_port_start";
+    private const string PingGroups = "/proc/sys/net/ipv4/ping_group_range";
     private const int RequestBytes = 40, FlagsOffset = 16;
 
     /// <summary>Makes a namespace whose loopback device is up, and mounts it on a new file.</summary>
@@ -28,6 +29,9 @@ internal static unsafe class NetworkNamespace
 
                 // The ports are the container's own, so any user may listen on 80, as with Docker.
                 if (File.Exists(FirstUnprivilegedPort)) File.WriteAllText(FirstUnprivilegedPort, "0");
+
+                // Root in a team's user namespace has no raw sockets here, and its ping needs this instead.
+                _ = Containerizers.Cgroups.ControlFileStore.Write(PingGroups, $"0 {int.MaxValue}");
             }
             finally
             {

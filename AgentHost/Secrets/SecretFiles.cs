@@ -1,4 +1,5 @@
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Secrets;
@@ -23,11 +24,13 @@ internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
         var isSecret = (spec.Container?.Volumes ?? []).ToLookup(volume => volume.Source?.File is not null);
         var container = isSecret[true].Any() ? spec.Container! with { Volumes = [.. isSecret[false]], Raw = [] } : spec.Container;
         var hasImage = plan.Choose(spec.CommandContainer, container, out _) == ContainerizerPlan.External;
-        var user = ContainerUserClient.Account(spec.User);
+        var user = ContainerUserClient.AccountOf(spec);
 
         // The agent does not know an image's own user. That user reads through the mount, and the folder keeps out this machine's users.
-        var isForImageUser = hasImage && user is null or { UserId: 0 };
+        var isForImageUser = hasImage && user is null or { UserId: 0 } or { KeepsOwners: true };
         var folder = vault.CreateFolder(spec.Id.Value, isForImageUser ? SecretVault.Private : SecretVault.Passable);
+        if (user is { KeepsOwners: true } && hasImage) AccessControlList.Admit(folder, user.UserId, AccessControlList.Search);
+
         var stored = isSecret[true].Select(one => new SecretFile(one.ContainerPath, vault.Read(task, one.Source!.File!.Reference!)));
         foreach (var (index, secret) in stored.Concat(filled).Index())
         {
@@ -52,7 +55,7 @@ internal sealed class SecretFiles(SecretVault vault, ContainerizerPlan plan)
             }
         }
 
-        if (!hasImage) return spec with { Container = container };
+        if (!hasImage) return spec with { Container = container, KeptPaths = spec.KeptPaths.Add(folder) };
         var own = Directory.CreateDirectory($"{folder}/containerizer", SecretVault.Private).FullName;
         if (TaskSecrets.RegistryLogin(container) is { } login) Write($"{own}/{TaskSecrets.RegistryLoginFile}", vault.Read(task, login));
         var request = spec.External! with

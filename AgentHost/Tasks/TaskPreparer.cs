@@ -42,7 +42,7 @@ internal sealed class TaskPreparer(ContainerSettings settings, SecretFiles secre
     private ContainerSpec Prepare(ContainerSpec spec, TaskSetup setup, List<SecretFile> secretFiles)
     {
         var hasImage = settings.Containerizers.HasImage(spec);
-        var user = ContainerUserClient.Account(spec.User);
+        var user = ContainerUserClient.AccountOf(spec);
         var variables = new Dictionary<string, string>(spec.Environment);
         var templates = new TaskTemplates(setup, variables, hasImage, spec.SecretsOf, settings.Vault);
         templates.AddVariablesTo(variables);

@@ -11,7 +11,7 @@ namespace MesosOrleans.AgentHost.Volumes;
 /// shutting down. So the agent itself keeps two rules: a volume that is not shared has one container at a time, and no container has a
 /// directory while it is erased. A caller announces its claims in the machine's order, and attaches them later from any thread.
 /// </summary>
-internal sealed partial class VolumeAttachments(VolumeLinks links, RootUseMarks usedByRoot, ILogger<VolumeAttachments> log)
+internal sealed partial class VolumeAttachments(VolumeLinks links, VolumeHandover handover, ILogger<VolumeAttachments> log)
 {
     private readonly Lock _gate = new();
     private readonly List<VolumeClaim> _claims = [];
@@ -52,6 +52,8 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, RootUseMarks 
                 {
                     mounts = [.. claims.Select(claim => Link(claim, user)).OfType<Volume>()];
                     handedOver = user is null ? [] : [.. claims.Where(claim => claim.Use.TakesFiles)];
+                    handedOver.ForEach(claim =>
+                        claim.HasCompany = Holders(claim.Use.Directory).Any(one => one.Use.IsOfGroup && one != claim));
                     _changingOwner.UnionWith(handedOver.Select(claim => claim.Use.Directory));
                     break;
                 }
@@ -130,8 +132,6 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, RootUseMarks 
         }
     }
 
-    private static bool IsRoot(UserAccount? user) => user is null ? Environment.IsPrivilegedProcess : user.UserId == 0;
-
     private IEnumerable<VolumeClaim> Holders(string directory) => _claims.Where(one => one.IsAttached && one.Use.Directory == directory);
 
     private bool MustWait(VolumeClaim claim) =>
@@ -156,7 +156,7 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, RootUseMarks 
         if (HasTwin(claim)) return null;
         try
         {
-            if (!use.IsShared && IsRoot(user)) usedByRoot.Add(use.Directory);
+            if (!use.IsShared) handover.NoteUse(use.Directory, user);
 
             var link = links.Add(claim.Sandbox, use, user, takesOwnership);
             var mode = use.IsReadOnly || use.IsReadOnlyInImage ? VolumeMode.Ro : VolumeMode.Rw;
@@ -177,10 +177,7 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, RootUseMarks 
         {
             foreach (var claim in claims)
             {
-                var directory = claim.Use.Directory;
-                var takesRoots = !IsRoot(user) && usedByRoot.Contains(directory);
-                if (takesRoots || OwnerTransfer.NeedsWalk(directory, user.UserId)) await Task.Run(() => Give(claim, user, takesRoots));
-                else Give(claim, user, takesRoots: false);
+                await Give(claim, user);
             }
         }
         finally
@@ -193,12 +190,11 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, RootUseMarks 
         }
     }
 
-    private void Give(VolumeClaim claim, UserAccount user, bool takesRoots)
+    private async Task Give(VolumeClaim claim, UserAccount user)
     {
         try
         {
-            OwnerTransfer.Give(claim.Use.Directory, user.UserId, user.GroupId, takesRoots);
-            if (takesRoots) usedByRoot.Remove(claim.Use.Directory);
+            await handover.Give(claim.Use.Directory, user, claim.HasCompany);
         }
         catch (IOException e)
         {
@@ -228,4 +224,7 @@ internal sealed class VolumeClaim(SandboxPath sandbox, VolumeUse use)
     public VolumeUse Use => use;
 
     public bool IsAttached { get; set; }
+
+    /// <summary>Other tasks of its group had the volume when it was attached.</summary>
+    public bool HasCompany { get; set; }
 }

@@ -24,7 +24,7 @@ internal sealed class VolumeLinks(string workDirectory)
     /// <exception cref="VolumeException">One does not.</exception>
     public static void VerifyVisible(IEnumerable<Volume> links, IContainer container)
     {
-        if (links.Any(link => container.Pid is not { } pid || (link.Mode == VolumeMode.Ro && !Mounts.IsMountPoint(link.HostPath!, pid))))
+        if (links.Any(link => container.Pid is not { } pid || !IsVisible(link, pid)))
         {
             throw new VolumeException("its executor already runs with mounts of its own, to which a persistent volume cannot be added; "
                 + "put the volume into the executor's resources, or use a new executor");
@@ -60,7 +60,9 @@ internal sealed class VolumeLinks(string workDirectory)
         parent.CreateLink(last, RawName.Of(link));
 
         // The users of a shared volume keep their own files. VolumeAttachments hands any other volume over.
-        if (takesOwnership && use.IsShared && user is not null) UserAccountClient.Give(Mounts.RealPath(use.Directory), user);
+        if (takesOwnership && use.IsShared && user?.MayKeep(use.Directory) == false)
+            UserAccountClient.Give(Mounts.RealPath(use.Directory), user);
+
         return link;
     }
 
@@ -87,6 +89,11 @@ internal sealed class VolumeLinks(string workDirectory)
             Sweep(ofContainer, path => !kept.Contains(path));
         }
     }
+
+    /// <summary>A team's executor sees only the volumes that it had at its start.</summary>
+    private static bool IsVisible(Volume link, int pid) => link.Mode == VolumeMode.Ro
+        ? Mounts.IsMountPoint(link.HostPath!, pid)
+        : !Environment.IsPrivilegedProcess || Directory.Exists($"/proc/{pid}/root{Mounts.RealPath(link.HostPath!)}");
 
     private static void Sweep(string directory, Func<string, bool> isObsolete)
     {

@@ -18,7 +18,7 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
     private static readonly TimeSpan EraseRetryInterval = TimeSpan.FromSeconds(5);
 
     private readonly VolumeLayout _layout;
-    private readonly RootUseMarks _usedByRoot;
+    private readonly VolumeHandover _handover;
     private readonly Resources _configured;
     private readonly ResourceCheckpointFile _file;
     private readonly DiskRoots _roots;
@@ -31,7 +31,7 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
         string workDirectory, Resources configured, VolumeAttachments attachments, TimeProvider time, ILogger<VolumeStore> log)
     {
         (_layout, _file) = (new(workDirectory), new(workDirectory));
-        _usedByRoot = new(workDirectory);
+        _handover = new(workDirectory);
         (_configured, _attachments, _time, _log) = (configured, attachments, time, log);
         Checkpoint = _file.Read();
         if (Checkpoint.ApplyTo(configured) is null)
@@ -115,7 +115,7 @@ internal sealed partial class VolumeStore : IResourceStore, IDisposable
     private void Retire(Resource volume)
     {
         var directory = _layout.DirectoryOf(volume);
-        _usedByRoot.Remove(directory);
+        _handover.Forget(directory);
         if (!Directory.Exists(directory)) return;
         if (!IsMount(volume))
         {

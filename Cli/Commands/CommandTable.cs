@@ -101,6 +101,7 @@ internal static class CommandTable
         new("logout", "Deletes a saved login.", args => SavedClusterCommands.Logout(args), () => SavedClusterCommands.LogoutFlags),
         new("whoami", "Shows as whom the cluster knows you.", args => WhoAmICommand.Run(args), () => WhoAmICommand.Set),
         Group("cluster", "Lists the clusters that you are logged in to, or switches to one.", () => SavedClusterCommands.All),
+        Group("team", "Adds, shows and removes teams.", () => TeamCommands.All),
         Group("user", "Adds, lists, updates and removes users.", () => AccessCommands.User),
         Group("sso", "Sets up single sign-on by OpenID Connect.", () => SignOnCommands.All),
         Group("token", "Creates, lists and revokes the tokens with which machines join.", () => AccessCommands.Token),

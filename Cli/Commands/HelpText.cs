@@ -13,7 +13,7 @@ internal static class HelpText
         ("Log in and set up this command", "login logout whoami cluster config completion version help"),
         ("Start a cluster", "local init silo agent doctor migrate"),
         ("Manage machines", "agents machines node drain undrain maintenance"),
-        ("Manage access", "user sso token publish privilege audit ca key"),
+        ("Manage access", "team user sso token publish privilege audit ca key"),
         ("Share resources", "queue usage roles quota volumes reserve unreserve"),
         ("Inspect and protect a cluster", "state events frameworks offers resolve log backup restore"),
         ("Develop MesosOrleans", "bench sim fuzz"),

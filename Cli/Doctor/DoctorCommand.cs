@@ -64,6 +64,7 @@ internal static class DoctorCommand
         if (OperatingSystem.IsLinux())
         {
             findings.Add(MachineProbe.Cgroups());
+            findings.AddRange(TeamChecks.Run(workDir));
             findings.AddRange(MachineProbe.Limits());
             findings.AddRange(InstallationChecks.Run());
         }

@@ -37,6 +37,9 @@ internal static class AccessCommands
         "An operator may do everything, a member its team's work, and a reader may only look.", "operator", "member", "reader")
         .FromCommandLineOnly();
 
+    public static readonly Flag<string?> Team =
+        Flag.Text("team", "The team of a member. It stands for the team's role and Unix user.").FromCommandLineOnly();
+
     public static readonly Flag<string?> Roles =
         Flag.Text("roles", "Comma-separated roles of a member. It also gets the roles below them.").FromCommandLineOnly();
 
@@ -59,8 +62,8 @@ internal static class AccessCommands
     [
         Verb("user", "list", "Lists the users.", session => session.List<UserAnswer>(
             "users", ["NAME", "KIND", "ROLES", "UNIX_USERS"], one => [one.Name, one.Kind, Join(",", one.Roles), Join(",", one.UnixUsers)])),
-        Verb("user", "add NAME", "Adds a user, and prints its code for 'mesos login'.", AddUser, UserKind, Roles, UnixUsers),
-        Verb("user", "update NAME", "Changes a user's rights or secret.", UpdateUser, NewKind, Roles, UnixUsers, NewSecret),
+        Verb("user", "add NAME", "Adds a user, and prints its code for 'mesos login'.", AddUser, UserKind, Team, Roles, UnixUsers),
+        Verb("user", "update NAME", "Changes a user's rights or secret.", UpdateUser, NewKind, Team, Roles, UnixUsers, NewSecret),
         Verb("user", "remove NAME", "Ends a user's access.", session => session.Change(HttpMethod.Delete, $"users/{session.Name}")),
     ];
 
@@ -73,8 +76,9 @@ internal static class AccessCommands
     ];
 
     /// <summary>The name and the rights of a new user or a group.</summary>
-    public static UserRequest ReadRights(ServiceSession session) =>
-        new(session.Values.Positional[0], session.Values.Get(UserKind), Split(session, Roles), Split(session, UnixUsers));
+    public static UserRequest ReadRights(ServiceSession session) => new(
+        session.Values.Positional[0], session.Values.Get(UserKind), Split(session, Roles), Split(session, UnixUsers),
+        session.Values.Get(Team));
 
     private static string? Duration(double? seconds) => seconds is null ? null : DurationText.Format(TimeSpan.FromSeconds(seconds.Value));
 
@@ -105,8 +109,9 @@ internal static class AccessCommands
 
     private static async Task UpdateUser(ServiceSession session)
     {
+        var values = session.Values;
         var change =
-            new UserChange(session.Values.Get(NewKind), Split(session, Roles), Split(session, UnixUsers), session.Values.Get(NewSecret));
+            new UserChange(values.Get(NewKind), Split(session, Roles), Split(session, UnixUsers), values.Get(NewSecret), values.Get(Team));
         var answer = await session.Submit(HttpMethod.Patch, $"users/{session.Name}", change);
         var user = answer.Read<UserAnswer>();
         var next = user.Code is null ? "Its services and jobs go on." : "Its new code for 'mesos login' is secret, and is shown only now:";

@@ -45,7 +45,7 @@ internal static class SignOnCommands
             Issuer, ClientId, ClientSecret, ProviderCa, Url, Scopes, NameClaim, GroupsClaim, LoginLifetime),
         Verb(
             "sso", "map GROUP", "Gives rights to the people in a group of the provider.", Map,
-            AccessCommands.UserKind, AccessCommands.Roles, AccessCommands.UnixUsers),
+            AccessCommands.UserKind, AccessCommands.Team, AccessCommands.Roles, AccessCommands.UnixUsers),
         Verb("sso", "unmap GROUP", "Takes a group's rights away.", Unmap),
         Verb("sso", "remove", "Turns single sign-on off, and ends its logins.", session => session.Change(HttpMethod.Delete, "sso")),
     ];

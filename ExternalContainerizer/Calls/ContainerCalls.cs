@@ -26,7 +26,10 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         if (asked.Limits.MemoryReservation is { } request)
             asked = asked with { OomScore = CgroupMemory.OomScore(request, Native.MachineMemory()) };
 
-        var admitted = TaskUserRules.Admit(asked, owner, [.. launch.Privileges, .. settings.AllowedParameters]);
+        // The operator has chosen the default image, and so lends what it takes to pull it.
+        string[] lent = asked.Image.Text == settings.DefaultImage ? [Privileges.AgentLogins] : [];
+        asked = asked with { Ids = IdsOf(launch, owner, asked) };
+        var admitted = TaskUserRules.Admit(asked, owner, [.. launch.Privileges, .. settings.AllowedParameters, .. lent]);
         var plan = admitted.Plan;
         var agentGone = CallStreams.InputClosed();
         SandboxStore.MakeOutputs(plan.Directory);
@@ -135,6 +138,15 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
 
         // An agent that sends no numbers has given the sandbox to the task's user (rule 18.8).
         return launch.User is null ? new FileOwner(0, 0) : FileOwner.Of(sandbox);
+    }
+
+    /// <summary>A directory that a user names as its image has this machine's owners, and must not become the team's.</summary>
+    private Linux.TeamIds? IdsOf(ContainerizerLaunch launch, FileOwner owner, ContainerPlan plan)
+    {
+        if (launch.FirstId is not { } first || settings.ChosenBackend != BackendKind.Oci) return null;
+
+        var isDirectory = plan.Image.Path is { } path && plan.Image.Text != settings.DefaultImage && !File.Exists($"{path}/index.json");
+        return isDirectory ? null : new(owner.Uid, owner.Gid, first, [.. launch.Groups, .. plan.Devices.Groups]);
     }
 
     private async Task Start(AdmittedPlan admitted, FileCredentials user, CancellationToken agentGone)

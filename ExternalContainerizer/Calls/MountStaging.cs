@@ -49,6 +49,16 @@ internal sealed class MountStaging(string workDirectory, string containerId) : I
         return path;
     }
 
+    /// <summary>Returns a new directory, on which the caller can mount.</summary>
+    public string AddDirectory()
+    {
+        if (_count == 0) Create();
+
+        var path = Path.Combine(_folder, _count.ToString(CultureInfo.InvariantCulture));
+        _count++;
+        return Directory.CreateDirectory(path).FullName;
+    }
+
     /// <summary>Never deletes more than an empty directory, so a mount that stays loses no data (invariant 9).</summary>
     public void Dispose()
     {

@@ -26,8 +26,12 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
         if (opened.CountBy(one => one.Volume.Target).FirstOrDefault(count => count.Value > 1).Key is { } twice)
             throw new ContainerizerException($"two volumes lead to '{twice}': give each a path of its own");
 
-        if (!user.IsRoot) RefuseBesideHooks(sandbox, opened);
-        if (!user.IsRoot) CreateMountPoints(opened);
+        // In a user namespace, the runtime and its hooks have only the team's rights.
+        if (!user.IsRoot && plan.Ids is null)
+        {
+            RefuseBesideHooks(sandbox, opened);
+            CreateMountPoints(opened);
+        }
 
         ImmutableArray<VolumeMount> volumes = [.. opened.Select(one => About(one.Volume, () => Pin(one)))];
         var image = OpenImage(sandbox);
@@ -80,7 +84,38 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
         // A runtime makes only the top mount read-only.
         var needsHandle = !user.IsRoot || (volume.IsReadOnly && HasMountsBelow(source));
-        return needsHandle ? Keep(user.Run(() => sandbox.Resolve(relative ?? source))) : null;
+        if (!needsHandle) return null;
+
+        var opened = Keep(user.Run(() => sandbox.Resolve(relative ?? source)));
+        if (plan.Request.IsOfTeam && !IsAttachment(source)) RefuseBehindWalls(sandbox, opened.RealPath);
+        return opened;
+    }
+
+    /// <summary>Whether it is one of the links and mounts that the agent has made for this container.</summary>
+    private bool IsAttachment(string source)
+    {
+        var work = settings.WorkDirectory;
+        string[] roots = [VolumeLink.Root(work), VolumeLink.SharedRoot(work), VolumeLink.ExternalRoot(work)];
+        return Array.Exists(roots, root => Path.GetDirectoryName(source) == Path.Combine(root, plan.Id))
+            && Path.GetFileName(source) != "..";
+    }
+
+    /// <summary>Such a path would show the machine's processes, or give a second way to a volume that the task may only read.</summary>
+    private void RefuseBehindWalls(PathHandle sandbox, string path)
+    {
+        if (MountPaths.IsBelow(path, sandbox.RealPath)) return;
+
+        if (Overlaps(path, ["/proc", .. AgentDirectories()]))
+            throw new IOException("a team's task cannot mount /proc, the agent's sandboxes or volumes, or a directory that has them");
+    }
+
+    private static bool Overlaps(string path, string[] others) =>
+        path == "/" || Array.Exists(others, other => path == other || MountPaths.IsBelow(other, path) || MountPaths.IsBelow(path, other));
+
+    private string[] AgentDirectories()
+    {
+        using var work = PathHandle.OpenDirectory(settings.WorkDirectory);
+        return [Path.Combine(work.RealPath, "volumes"), Path.Combine(work.RealPath, "slaves"), .. new DiskRootsFile(work.RealPath).Read()];
     }
 
     /// <summary>Creates what is missing. A link may lead only into the sandbox or one of the task's persistent volumes.</summary>
@@ -95,7 +130,7 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
         {
             var above = current;
             var missing = above.ReadLink(name) is null ? MissingPath.CreateDirectory : MissingPath.Fail;
-            current = Keep(user.Run(() => above.Resolve(name, missing)));
+            current = Keep(RightsIn(above).Run(() => above.Resolve(name, missing)));
 
             var real = current.RealPath;
             if (!Array.Exists(homes, home => real == home || MountPaths.IsBelow(real, home)))
@@ -104,6 +139,12 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
 
         return current;
     }
+
+    /// <summary>A team's container may have given a directory to one of its own users.</summary>
+    private FileCredentials RightsIn(PathHandle directory) =>
+        plan.Ids is { } ids && Host.FileOwner.Of(directory.ProcPath) is var owner && owner.Uid != user.UserId && ids.Owns(owner.Uid)
+            ? user with { UserId = owner.Uid }
+            : user;
 
     /// <summary>A mount point behind a link, such as that of a persistent volume, must be ordered by where it really lies.</summary>
     private string FollowLinks(Opened volume, List<Opened> all)
@@ -186,13 +227,10 @@ internal sealed class VolumeSources(ContainerPlan plan, FileCredentials user, Mo
     /// <summary>An overlay lets all list its top, and keeps the rights that it has first seen, also those of a new volume.</summary>
     private void CheckRootFilesystem(PathHandle sandbox, PathHandle folder)
     {
-        using var work = PathHandle.OpenDirectory(settings.WorkDirectory);
+        if (plan.Ids is not null) throw new IOException("it has lost its index.json");
+
         var path = folder.RealPath;
-        var disks = new DiskRootsFile(work.RealPath).Read();
-        string[] ofOthers = [Path.Combine(work.RealPath, "volumes"), Path.Combine(work.RealPath, "slaves"), .. disks];
-        var overlaps = path == "/"
-            || ofOthers.Any(other => path == other || MountPaths.IsBelow(other, path) || MountPaths.IsBelow(path, other));
-        if (overlaps && !MountPaths.IsBelow(path, sandbox.RealPath))
+        if (Overlaps(path, AgentDirectories()) && !MountPaths.IsBelow(path, sandbox.RealPath))
             throw new IOException("it overlaps the agent's sandboxes or volumes: put the image into the sandbox or a directory of its own");
 
         user.Run(() => DirectoryHandle.Open(folder.ProcPath)).Dispose();

@@ -369,14 +369,23 @@ internal sealed class DockerBackendClient(Settings settings, ProgramFile self, T
         var reference = plan.Image.Reference
             ?? throw new ContainerizerException($"image '{plan.Image.Text}': Docker takes names only, such as docker:///ubuntu:14.04; use --backend=oci for folders");
         var found = await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'");
-        if (found is not null && !plan.ForcePull) return found;
+        if (found is not null && !plan.ForcePull && (!Directory.Exists(AccessFolderOf(found)) || AccessTo(found).Allows(plan)))
+            return found;
         await log.WriteLineAsync($"pulling {reference}", cancellation);
-        var credentials = RegistryCredentialStore.Find(RemoteImage.Of(plan.Image).Registry, plan.Directory, settings.DockerConfig, log);
+        var credentials = RegistryCredentialStore.Find(RemoteImage.Of(plan.Image).Registry, plan, settings, log);
         await Asked(() => _engine.Pull(plan.Image, credentials?.ToHeader(), log.WriteLine, cancellation),
             $"image '{reference}' cannot be pulled");
-        return await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'")
+        var pulled = await Asked(() => _engine.FindImage(reference, cancellation), $"image '{reference}'")
             ?? throw new ContainerizerException($"image '{reference}' disappeared after it was pulled; launch the task again");
+        if (credentials is not null || Directory.Exists(AccessFolderOf(pulled))) AccessTo(pulled).Record(plan, credentials is not null);
+
+        return pulled;
     }
+
+    /// <summary>It exists once the image has been pulled with a login. What an operator has put into the engine is for everybody.</summary>
+    private string AccessFolderOf(ImageDocument image) => Path.Combine(settings.WorkDirectory, "containerizer", "access", image.Id);
+
+    private ImageAccess AccessTo(ImageDocument image) => new(AccessFolderOf(image) + "/");
 
     private async Task Asked(Func<Task> call, string subject) => await Asked(
         async () =>

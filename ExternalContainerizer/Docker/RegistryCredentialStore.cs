@@ -16,9 +16,18 @@ internal static class RegistryCredentialStore
 {
     private const string DefaultRegistry = "https://index.docker.io/v1/";
 
+    /// <summary>The login with which a task may pull its image, or null.</summary>
+    public static RegistryLogin? Find(string registry, ContainerPlan plan, Settings settings, TextWriter log) =>
+        Find(registry, plan.Directory, settings.DockerConfig, log, plan.MayUseAgentLogins);
+
+    /// <summary>What to add to the failure of a pull for which the task has had no login.</summary>
+    public static string AdviceFor(ContainerPlan plan) => plan.MayUseAgentLogins
+        ? ""
+        : $". A private image needs the team's own login in 'pullConfig', or the privilege {Protocol.Privileges.AgentLogins}";
+
     /// <summary>Null if no file knows the registry.</summary>
     /// <exception cref="ContainerizerException">A file is there and cannot be understood.</exception>
-    public static RegistryLogin? Find(string registry, string sandbox, string? configured, TextWriter log)
+    public static RegistryLogin? Find(string registry, string sandbox, string? configured, TextWriter log, bool usesAgentLogins = true)
     {
         // systemd sets no HOME for a service without User=. Credential helpers need the variable too.
         if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")) && File.Exists("/etc/passwd"))
@@ -31,7 +40,8 @@ internal static class RegistryCredentialStore
             ? [Path.GetFullPath(Path.Combine(folder, "config.json"))]
             : FilesIn(Environment.GetEnvironmentVariable("HOME"));
         var secret = SecretsDirectory.PathOf(Protocol.TaskSecrets.RegistryLoginFile);
-        string?[] files = [secret, .. FilesIn(sandbox), configured, .. own];
+        string?[] ofAgent = usesAgentLogins ? [configured, .. own] : [];
+        string?[] files = [secret, .. FilesIn(sandbox), .. ofAgent];
         foreach (var file in files)
         {
             if (!File.Exists(file)) continue;

@@ -82,6 +82,7 @@ internal sealed class OciExec(Settings settings, string containerId) : IExecTarg
                 .. request.HasTerminal ? new[] { "--tty", "--console-socket", console } : [], containerId,
             ];
             Native.AdoptOrphans();
+            using var visit = NetworkVisit.Enter(new FileInfo(_layout.BundleOf(containerId).TeamNetwork).LinkTarget);
             if (ChildProgram.Await(ChildProgram.Start(words, 0, 1, 2)) != 0)
                 throw new ContainerizerException($"cannot start {request.Words[0]}");
             using var connection = listener?.Accept();

@@ -9,18 +9,55 @@ namespace MesosOrleans.ExternalContainerizer.Host;
 /// <summary>Gives persistent volumes to the user of an image, whom the agent does not know.</summary>
 internal static class VolumeOwnership
 {
+    /// <summary>Gives the volumes to the machine's ID of the container's user.</summary>
     public static void Give(ContainerPlan plan, uint uid)
     {
         // The agent has given the volumes to a task that runs as a user of this machine.
         if (uid == 0 || plan.GainsNoPrivileges) return;
         try
         {
-            foreach (var volume in plan.OwnedVolumes) Give(volume, uid);
+            foreach (var volume in plan.OwnedVolumes)
+            {
+                if (plan.Ids is { } ids) GiveWithinTeam(volume, uid, ids);
+                else Give(volume, uid);
+            }
         }
         catch (IOException e)
         {
             throw new ContainerizerException($"a persistent volume cannot be given to the image's user (uid {uid}): {e.Message}");
         }
+    }
+
+    /// <summary>
+    /// A project's volume that belongs to the team's root goes to the first other user that mounts it writable. All files of a team had
+    /// that owner while its images ran outside a user namespace.
+    /// </summary>
+    public static void GiveShared(ContainerPlan plan, uint uid)
+    {
+        if (plan.Ids is not { } ids || uid == ids.UserId) return;
+
+        try
+        {
+            foreach (var volume in plan.Volumes.Where(one => one is { IsOfGroup: true, IsStaged: true, IsReadOnly: false }))
+            {
+                var status = FileStatusStore.Behind(volume.Source!);
+                var isOpenToAll = status?.Mode.HasFlag(UnixFileMode.OtherWrite) == true;
+                if (status?.UserId == ids.UserId && !isOpenToAll) OwnerTransfer.Give(volume.Source!, uid, OwnerTransfer.SameGroup);
+            }
+        }
+        catch (IOException e)
+        {
+            throw new ContainerizerException($"a shared volume cannot be given to the image's user: {e.Message}");
+        }
+    }
+
+    /// <summary>Root in the namespace can use the files of all its users, so it takes none.</summary>
+    private static void GiveWithinTeam(string volume, uint uid, Linux.TeamIds ids)
+    {
+        if (uid == ids.UserId || !ids.Owns(FileOwner.Of(volume).Uid)) return;
+
+        if (!volume.EndsWith(VolumeLink.SoleOwnerSuffix, StringComparison.Ordinal)) Give(volume, uid);
+        else if (OwnerTransfer.NeedsWalk(volume, uid)) OwnerTransfer.Give(volume, uid, OwnerTransfer.SameGroup);
     }
 
     private static void Give(string volume, uint uid)

@@ -218,11 +218,17 @@ internal sealed class VolumeSeeder(ContainerPlan plan, VolumeSeed seed, string w
 
     private bool MayRead(TarEntry entry) => _member is null || entry.Uid == _member.UserId || entry.Mode.HasFlag(UnixFileMode.OtherRead);
 
+    private void SetOwner(DirectoryHandle parent, RawName name, uint user, uint group)
+    {
+        if (plan.Ids is { } ids) parent.SetOwner(name, ids.OutsideUser(user) ?? ids.UserId, ids.OutsideGroup(group) ?? ids.GroupId);
+        else parent.SetOwner(name, user, group);
+    }
+
     private void SetAttributes(DirectoryHandle parent, RawName name, TarEntry entry)
     {
         if (_member is null && Environment.IsPrivilegedProcess)
         {
-            parent.SetOwner(name, (uint)entry.Uid, (uint)entry.Gid);
+            SetOwner(parent, name, (uint)entry.Uid, (uint)entry.Gid);
         }
 
         if (entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink) return;

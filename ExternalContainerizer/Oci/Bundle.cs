@@ -29,6 +29,18 @@ internal sealed record Bundle(string Folder)
     /// <summary>The image with what the container writes over it.</summary>
     public string Root => Path.Combine(Folder, "rootfs");
 
+    /// <summary>
+    /// Where <see cref="Root"/> links to for a team's container. The runtime enters it as the team's user, who cannot pass
+    /// <see cref="OciLayout.Top"/>.
+    /// </summary>
+    public string TeamRoot => Path.GetFullPath($"../../../roots/{Path.GetFileName(Folder)}/rootfs", Folder);
+
+    /// <summary>
+    /// A link to the network namespace of a team's container, if it has one. The runtime is started in there, because runc 1.1 joins the
+    /// user namespace first when it runs a command, and then has no right to join the network.
+    /// </summary>
+    public string TeamNetwork => Path.Combine(Folder, "network");
+
     public string Upper => Path.Combine(Folder, "upper");
 
     public string Work => Path.Combine(Folder, "work");

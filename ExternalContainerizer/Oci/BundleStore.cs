@@ -16,29 +16,36 @@ internal static class BundleStore
 
     private static readonly ImmutableArray<string> Inits = ["docker-init", "tini-static", "catatonit"];
 
+    /// <returns>The ID that the container's user has on this machine.</returns>
     /// <exception cref="ContainerizerException">It cannot be made; what there is of it is for <see cref="Remove"/>.</exception>
-    public static void Make(Bundle bundle, ContainerPlan plan, string root, OciImageConfig image, bool countsSwap)
+    public static uint Make(
+        Bundle bundle, ContainerPlan plan, string root, OciImageConfig image, bool countsSwap, NamespaceMounts? mounts = null)
     {
         try
         {
             // Only root looks into what containers write.
             Directory.CreateDirectory(bundle.Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-            Directory.CreateDirectory(bundle.Root);
+            var top = plan.Ids is { } ids ? MakeTeamRoot(bundle, ids) : Directory.CreateDirectory(bundle.Root).FullName;
             Directory.CreateDirectory(bundle.Upper);
             Directory.CreateDirectory(bundle.Work);
-            File.CreateSymbolicLink(bundle.Image, root);
+            File.CreateSymbolicLink(bundle.Image, mounts?.Image ?? root);
+            GiveToTeam(plan, bundle.Upper);
+            if (plan is { Ids: not null, NetworkDirectory: { } joined })
+                File.CreateSymbolicLink(bundle.TeamNetwork, Path.Combine(joined, Protocol.ContainerNetworks.NamespaceFile));
 
             // The container's cgroup denies an image's device nodes, but its user could open them from outside, through /proc/PID/root.
-            Mount(bundle, plan.GainsNoPrivileges ? Launcher.Native.NoDevices : 0);
+            Mount(bundle, plan.GainsNoPrivileges || plan.Ids is not null ? Launcher.Native.NoDevices : 0, isMapped: mounts is not null);
             if (plan is { Hostname: null, NetworkDirectory: { } network })
                 plan = plan with { Hostname = File.ReadAllText(network + "/hostname").TrimEnd() };
             var (user, home) = AccountText.Find(plan.User ?? image.User, TextOf(root, "etc/passwd"), TextOf(root, "etc/group"));
-            SandboxAccess.Admit(plan.Directory, user.Uid);
-            VolumeOwnership.Give(plan, user.Uid);
+            var outside = OutsideIdOf(user, plan.Ids);
+            SandboxAccess.Admit(plan.Directory, outside);
+            VolumeOwnership.Give(plan, outside);
             var spec = OciSpecRules.Of(plan, new OciSurroundings
             {
                 Image = image,
-                Root = bundle.Root,
+                Root = top,
+                Sysfs = mounts?.Sysfs,
                 User = user,
                 Home = home,
                 NewVolumes = NewVolumes(bundle, plan),
@@ -54,6 +61,7 @@ internal static class BundleStore
             // The spec lists the variables, so it stays off the disk if they may be secrets.
             if (SecretsDirectory.PathOf("config.json") is { } inMemory) File.CreateSymbolicLink(bundle.Spec, inMemory);
             File.WriteAllBytes(bundle.Spec, OciSpecText.Of(spec));
+            return outside;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -66,10 +74,17 @@ internal static class BundleStore
     public static void Remove(Bundle bundle)
     {
         if (!Directory.Exists(bundle.Folder)) return;
-        if (!MountCalls.TryDetach(bundle.Root) && Marshal.GetLastPInvokeError() is not (NotMounted or Missing))
+        var isOfTeam = new FileInfo(bundle.Root).LinkTarget is not null;
+        if (!MountCalls.TryDetach(bundle.Root, followsLink: isOfTeam) && Marshal.GetLastPInvokeError() is not (NotMounted or Missing))
             throw new ContainerizerException($"{bundle.Root} cannot be unmounted: {Marshal.GetLastPInvokeErrorMessage()}");
         try
         {
+            if (isOfTeam)
+            {
+                _ = Launcher.Native.rmdir(bundle.TeamRoot);
+                _ = Launcher.Native.rmdir(Path.GetDirectoryName(bundle.TeamRoot)!);
+            }
+
             TreeEraser.Delete(bundle.Folder);
         }
         catch (IOException e) when (e is DirectoryNotFoundException or FileNotFoundException or { HResult: Missing })
@@ -96,7 +111,7 @@ internal static class BundleStore
         try
         {
             foreach (var part in new[] { bundle.Root, bundle.Upper, bundle.Work, bundle.Image }) Directory.CreateDirectory(part);
-            Mount(bundle, 0);
+            Mount(bundle, 0, isMapped: false);
             return null;
         }
         catch (Exception e) when (e is ContainerizerException or IOException or UnauthorizedAccessException)
@@ -107,6 +122,40 @@ internal static class BundleStore
         {
             Remove(bundle);
         }
+    }
+
+    private static uint OutsideIdOf(OciUser user, Linux.TeamIds? ids)
+    {
+        if (ids is null) return user.Uid;
+
+        return ids.OutsideUser(user.Uid) is { } outside && ids.OutsideGroup(user.Gid) is not null
+            ? outside
+            : throw new ContainerizerException($"user {user.Uid}:{user.Gid}: a team has the IDs up to 65534; give another with 'user'");
+    }
+
+    /// <summary>The link comes first, so that a removal after a crash finds the rest.</summary>
+    private static string MakeTeamRoot(Bundle bundle, Linux.TeamIds ids)
+    {
+        File.CreateSymbolicLink(bundle.Root, bundle.TeamRoot);
+        var own = Path.GetDirectoryName(bundle.TeamRoot)!;
+        Hosting.PrivateDirectory.CreatePassable(own);
+        AccessControlList.Admit(own, ids.UserId, AccessControlList.Search);
+        Directory.CreateDirectory(bundle.TeamRoot);
+
+        // A runtime takes no path with a link in it.
+        using var root = PathHandle.OpenDirectory(bundle.TeamRoot);
+        var user = new FileCredentials(ids.UserId, ids.GroupId, []);
+        var reached = root.RealPath;
+        while (user.Run(() => FileStatusStore.Of(reached)) is null) reached = Path.GetDirectoryName(reached)!;
+        return reached == root.RealPath
+            ? reached
+            : throw new ContainerizerException($"the team's user cannot pass {reached}; run 'chmod o+x {reached}' on the agent's machine");
+    }
+
+    private static void GiveToTeam(ContainerPlan plan, string path)
+    {
+        if (plan.Ids is { } ids)
+            Launcher.Descriptors.Checked(Launcher.Native.chown(path, ids.UserId, ids.GroupId), $"cannot give {path} away");
     }
 
     private static string FindInit() => Inits.Select(RuntimeClient.Find).FirstOrDefault(path => path is not null)
@@ -127,21 +176,23 @@ internal static class BundleStore
         {
             var path = Path.Combine(bundle.Folder, name);
             File.WriteAllText(path, text);
+            GiveToTeam(plan, path);
             return path;
         }
     }
 
-    private static void Mount(Bundle bundle, nuint flags)
+    private static void Mount(Bundle bundle, nuint flags, bool isMapped)
     {
         var options = $"lowerdir={bundle.Image},upperdir={bundle.Upper},workdir={bundle.Work}";
         if (!MountCalls.TryMount("overlay", bundle.Root, flags, "overlay", options))
-            throw new ContainerizerException($"{bundle.Root}: an overlay cannot be mounted: {Marshal.GetLastPInvokeErrorMessage()}");
+            throw new ContainerizerException($"{bundle.Root}: an overlay cannot be mounted: {Marshal.GetLastPInvokeErrorMessage()}"
+                + (isMapped ? $"; it has a team's owners, and {NamespaceMounts.Needs}" : ""));
     }
 
     private static ImmutableArray<string> NewVolumes(Bundle bundle, ContainerPlan plan)
     {
         ImmutableArray<string> volumes = [.. Enumerable.Range(0, plan.Volumes.Count(volume => volume.Source is null)).Select(bundle.Volume)];
-        foreach (var volume in volumes) Directory.CreateDirectory(volume);
+        foreach (var volume in volumes) GiveToTeam(plan, Directory.CreateDirectory(volume).FullName);
         return volumes;
     }
 

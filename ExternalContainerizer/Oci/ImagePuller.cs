@@ -18,13 +18,11 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
         {
             using var store = Open();
             var name = Sha256(image.Reference);
-            if (!plan.ForcePull && store.Resolve(name) is { } known)
-            {
-                var found = store.Locked(known, () => store.Contains(known) ? store.Use(known, bundle) : default, cancellation);
-                if (found.Root is not null) return found;
-            }
+            var known = plan.ForcePull ? null : store.Resolve(name);
+            if (known is not null && store.AccessTo(known, name).Allows(plan) && UseIfStored(known) is { Root: not null } found)
+                return found;
 
-            var login = RegistryCredentialStore.Find(image.Registry, plan.Directory, settings.DockerConfig, log);
+            var login = RegistryCredentialStore.Find(image.Registry, plan, settings, log);
             var registry = new SkopeoClient(image, login, cancellation);
             var digest = "sha256:" + Sha256(registry.ReadManifest());
             if (image.IsDigest && image.Tag != digest)
@@ -32,6 +30,14 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
 
             // A registry can pass other layers off under a digest, so its images never stand in for those of another.
             var id = Sha256($"{image.Registry}@{digest}");
+
+            // The answer has proved the login. Only a forced pull moves the tag, also for the image's other users.
+            if (known is not null && UseIfStored(known) is { Root: not null } proved)
+            {
+                store.AccessTo(known, name).Record(plan, hasUsedLogin: login is not null);
+                return proved;
+            }
+
             return store.Locked(id, () =>
             {
                 if (!store.Contains(id))
@@ -41,12 +47,17 @@ internal sealed class ImagePuller(Settings settings, TextWriter log)
                 }
 
                 store.SetName(name, id);
+                store.AccessTo(id, name).Record(plan, hasUsedLogin: login is not null);
                 return store.Use(id, bundle);
             }, cancellation);
+
+            (string Root, OciImageConfig Config) UseIfStored(string stored) =>
+                store.Locked(stored, () => store.Contains(stored) ? store.Use(stored, bundle) : default, cancellation);
         }
         catch (Exception e) when (e is ContainerizerException or IOException or UnauthorizedAccessException or JsonException)
         {
-            throw new ContainerizerException($"image '{image.Reference}' cannot be pulled: {e.Message}", e);
+            var advice = RegistryCredentialStore.AdviceFor(plan);
+            throw new ContainerizerException($"image '{image.Reference}' cannot be pulled: {e.Message}{advice}", e);
         }
     }
 

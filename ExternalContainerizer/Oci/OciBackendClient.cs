@@ -36,8 +36,13 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             if ((MemberMounts.Validate(plan, [], LinkAt) ?? HiddenVolumes.Validate(plan, LinkAt)) is { } refusal)
                 throw new ContainerizerException(refusal);
 
-            BundleStore.Make(bundle, WithSafeGroups(plan, root), root, image, CgroupStore.CountsSwap);
+            foreach (var warning in ContainerCapabilities.Warnings(plan.Docker)) log.WriteLine(warning);
+
+            using var staging = new Calls.MountStaging(settings.WorkDirectory, plan.Id + ".namespace");
+            var mounts = plan.Ids is { } ids ? NamespaceMounts.Make(staging, root, ids, plan.NetworkDirectory) : null;
+            var user = BundleStore.Make(bundle, WithSafeGroups(plan, root), root, image, CgroupStore.CountsSwap, mounts);
             FillVolumes(plan, root, bundle);
+            VolumeOwnership.GiveShared(plan, user);
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
             if (new FileInfo(bundle.Spec).LinkTarget is not null) EraseCopiedVariables(Path.Combine(_layout.State, plan.Id, "config.json"));

@@ -19,6 +19,7 @@ internal sealed class OciContainerClient(RuntimeClient runtime, string workDirec
     public void Start()
     {
         Native.AdoptOrphans();
+        using var visit = NetworkVisit.Enter(new FileInfo(bundle.TeamNetwork).LinkTarget);
         foreach (var words in runtime.Start(containerId, bundle)) Run(words);
         _process = int.Parse(File.ReadAllText(bundle.PidFile), System.Globalization.CultureInfo.InvariantCulture);
     }

@@ -58,6 +58,9 @@ internal sealed record OciLinux
     /// <summary>True to apply <see cref="SeccompProfile"/>.</summary>
     public bool HasSeccomp { get; init; }
 
+    /// <summary>The maps of its user namespace, if it has one.</summary>
+    public Linux.TeamIds? Ids { get; init; }
+
     public required string CgroupsPath { get; init; }
 
     public required OciResources Resources { get; init; }

@@ -15,6 +15,9 @@ internal sealed record OciSurroundings
 
     public string? Home { get; init; }
 
+    /// <summary>See <see cref="NamespaceMounts.Sysfs"/>. Null outside a user namespace.</summary>
+    public string? Sysfs { get; init; }
+
     /// <summary>New directories for volumes without a source, as many as there are.</summary>
     public required ImmutableArray<string> NewVolumes { get; init; }
 
@@ -46,12 +49,6 @@ internal static class OciSpecRules
     private const string InitPath = "/dev/init";
     private const string Path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    private static readonly ImmutableArray<string> Capabilities =
-    [
-        "CAP_CHOWN", "CAP_DAC_OVERRIDE", "CAP_FOWNER", "CAP_FSETID", "CAP_KILL", "CAP_SETGID", "CAP_SETUID", "CAP_SETPCAP", "CAP_NET_BIND_SERVICE", "CAP_NET_RAW",
-        "CAP_SYS_CHROOT", "CAP_MKNOD", "CAP_AUDIT_WRITE", "CAP_SETFCAP",
-    ];
-
     private static readonly ImmutableArray<string> MaskedPaths =
     [
         "/proc/acpi", "/proc/asound", "/proc/interrupts", "/proc/kcore", "/proc/keys", "/proc/latency_stats", "/proc/timer_list",
@@ -80,6 +77,9 @@ internal static class OciSpecRules
         Refuse(plan);
         var command = ImageCommand.Of(plan, around.Image.Entrypoint ?? [], around.Image.Cmd ?? [], around.Image.WorkingDir);
         var (words, directory) = ChdirCommand.Wrap(plan, command, hasProgram: around.Self is not null);
+        var capabilities = ContainerCapabilities.Of(plan.Docker);
+        var held = around.User.Uid == 0 ? capabilities : [];
+        var groups = plan.Ids?.InsideGroups() ?? [.. plan.Groups, .. plan.Devices.Groups];
         return new OciSpec
         {
             Root = new OciRoot(around.Root),
@@ -88,39 +88,39 @@ internal static class OciSpecRules
             Hooks = plan.Devices.Hooks,
             Process = new OciProcess
             {
-                User = around.User with { AdditionalGids = [.. around.User.AdditionalGids, .. plan.Groups, .. plan.Devices.Groups] },
+                User = around.User with { AdditionalGids = [.. around.User.AdditionalGids, .. groups] },
                 Args = around.Init is null ? words : [InitPath, "--", .. words],
                 Env = [.. Environment(plan, around).Select(variable => $"{variable.Key}={variable.Value}")],
                 Cwd = directory,
                 Rlimits = plan.Rlimits,
                 OomScoreAdj = plan.OomScore,
                 NoNewPrivileges = plan.GainsNoPrivileges || plan.IsConfined,
-                Capabilities = new OciCapabilities(Capabilities, around.User.Uid == 0 ? Capabilities : [], around.User.Uid == 0 ? Capabilities : []),
+                Capabilities = new OciCapabilities(capabilities, held, held),
             },
             Mounts =
             [
-                .. Kernel.Select(mount => mount.Source == "shm" && plan.ShmBytes is { } size
-                    ? mount with { Options = [.. mount.Options[..^1], $"size={size}"] }
-                    : mount),
-                .. around.Init is { } init ? [Bind(init, InitPath, true)] : Array.Empty<OciMount>(),
-                .. around.NameFiles.Select(file => Bind(file, "/etc/" + System.IO.Path.GetFileName(file), false)),
+                .. Kernel.Select(mount => Adapt(mount, plan, around)),
+                .. around.Init is { } init ? [Bind(plan, init, InitPath, true)] : Array.Empty<OciMount>(),
+                .. around.NameFiles.Select(file => Bind(plan, file, "/etc/" + System.IO.Path.GetFileName(file), false)),
 
                 // A mount must come after the one that it lies in.
                 .. Volumes(plan, around).Concat(plan.Tmpfs.Select(Tmpfs)).OrderBy(mount => Protocol.MountPaths.DepthOf(mount.Destination)),
-                .. around.Self is { } self ? [Bind(self, ChdirCommand.Program, true)] : Array.Empty<OciMount>(),
+                .. around.Self is { } self ? [Bind(plan, self, ChdirCommand.Program, true)] : Array.Empty<OciMount>(),
                 .. plan.Devices.Mounts.Select(mount => new OciMount(mount.ContainerPath, mount.Type, mount.HostPath, mount.Options)),
             ],
             Linux = new OciLinux
             {
                 HasSeccomp = !plan.Docker.SecurityOptions.Contains(DockerOnly.Unconfined),
+                Ids = plan.Ids,
                 CgroupsPath = CgroupOf(plan.Id),
                 Resources = ResourcesOf(plan.Limits, around.CountsSwap, plan.CpuSet) with { Nodes = plan.Devices.Nodes },
                 Namespaces =
                 [
                     new("pid"), new("ipc"), new("uts"), new("mount"),
+                    .. plan.Ids is null ? Array.Empty<OciNamespace>() : [new OciNamespace("user")],
                     .. around.HidesCgroups ? [new OciNamespace("cgroup")] : Array.Empty<OciNamespace>(),
                     .. plan.Network == "none" ? [new OciNamespace("network")] : Array.Empty<OciNamespace>(),
-                    .. plan.NetworkDirectory is { } network
+                    .. plan is { NetworkDirectory: { } network, Ids: null }
                         ? [new OciNamespace("network") { Path = $"{network}/{Protocol.ContainerNetworks.NamespaceFile}" }]
                         : Array.Empty<OciNamespace>(),
                 ],
@@ -149,7 +149,10 @@ internal static class OciSpecRules
         if (plan is { NetworkDirectory: not null, Network: "none" })
             throw new ContainerizerException("container option '--network none' contradicts network_infos; remove one of them");
         if (plan.Privileged) throw new ContainerizerException("the OCI backend starts no privileged containers");
-        if (plan.Docker.Any is { } option)
+        if (plan.Ids is not null && ContainerCapabilities.Validate(plan.Docker) is { } excess) throw new ContainerizerException(excess);
+
+        var forEngine = plan.Ids is null ? plan.Docker : plan.Docker with { CapAdd = [], CapDrop = [] };
+        if (forEngine.Any is { } option)
             throw new ContainerizerException($"container option '--{option}' needs the Docker backend; remove it, or use Docker");
     }
 
@@ -176,8 +179,23 @@ internal static class OciSpecRules
     private static IEnumerable<OciMount> Volumes(ContainerPlan plan, OciSurroundings around)
     {
         var added = 0;
-        foreach (var volume in plan.Volumes) yield return Bind(volume.Source ?? around.NewVolumes[added++], volume.Target, volume.IsReadOnly);
+        foreach (var volume in plan.Volumes)
+        {
+            yield return Bind(plan, volume.Source ?? around.NewVolumes[added++], volume.Target, volume.IsReadOnly);
+        }
     }
 
-    private static OciMount Bind(string source, string target, bool isReadOnly) => new(target, "bind", source, ["rbind", isReadOnly ? "ro" : "rw"]);
+    /// <summary>
+    /// A user namespace locks the flags of its mounts, so a runtime's remount would fail there. A read-only volume is staged read-only,
+    /// and the namespace has no right to write the machine's programs.
+    /// </summary>
+    private static OciMount Bind(ContainerPlan plan, string source, string target, bool isReadOnly) =>
+        new(target, "bind", source, plan.Ids is null ? ["rbind", isReadOnly ? "ro" : "rw"] : ["rbind"]);
+
+    private static OciMount Adapt(OciMount mount, ContainerPlan plan, OciSurroundings around) => mount.Source switch
+    {
+        "shm" when plan.ShmBytes is { } size => mount with { Options = [.. mount.Options[..^1], $"size={size}"] },
+        "sysfs" when around.Sysfs is { } sysfs && plan.Network != "none" => Bind(plan, sysfs, mount.Destination, isReadOnly: true),
+        _ => mount,
+    };
 }

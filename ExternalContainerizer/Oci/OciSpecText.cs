@@ -94,10 +94,31 @@ internal static class OciSpecText
         }
 
         json.WriteEndArray();
+        if (linux.Ids is { } ids)
+        {
+            Write(json, "uidMappings", ids.UserMap);
+            Write(json, "gidMappings", ids.GroupMap);
+        }
+
         Write(json, "maskedPaths", linux.MaskedPaths);
         Write(json, "readonlyPaths", linux.ReadonlyPaths);
         if (linux.HasSeccomp) SeccompProfile.Write(json);
         json.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter json, string name, List<Linux.IdExtent> map)
+    {
+        json.WriteStartArray(name);
+        foreach (var extent in map)
+        {
+            json.WriteStartObject();
+            json.WriteNumber("containerID", extent.Inside);
+            json.WriteNumber("hostID", extent.Outside);
+            json.WriteNumber("size", extent.Count);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
     }
 
     private static void Write(Utf8JsonWriter json, OciResources resources)

@@ -7,7 +7,8 @@ namespace MesosOrleans.ExternalContainerizer.Oci;
 /// <summary>
 /// The images that were pulled, shared by all launches and by agents with the same store. IDs are SHA-256 sums in hexadecimal.
 /// <list type="bullet">
-/// <item><c>images/ID</c> has <c>rootfs</c>, <c>config.json</c>, and in <c>users</c> a link to each bundle that uses the image.</item>
+/// <item><c>images/ID</c> has <c>rootfs</c>, <c>config.json</c>, in <c>users</c> a link to each bundle that uses the image,
+/// and its <see cref="ImageAccess"/>.</item>
 /// <item><c>names/ID</c> is a link whose target is the ID of the image that a reference stood for last.</item>
 /// <item><c>staging/ID.RANDOM</c> is incomplete. An image enters and leaves <c>images</c> by a rename, so it is always whole.</item>
 /// </list>
@@ -65,6 +66,8 @@ internal sealed class PulledImageStore : IDisposable
             Unlock(id);
         }
     }
+
+    public ImageAccess AccessTo(string id, string name) => new(Path.Combine(_images, id, "access", name + "."));
 
     public bool Contains(string id) => Directory.Exists(Path.Combine(_images, id));
 

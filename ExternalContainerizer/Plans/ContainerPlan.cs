@@ -51,6 +51,15 @@ internal sealed record ContainerPlan
     /// <summary>True if no program in it may become somebody else, as those may that belong to root and say so.</summary>
     public bool GainsNoPrivileges { get; init; }
 
+    /// <summary>The task's user on this machine.</summary>
+    public uint OwnerId { get; init; }
+
+    /// <summary>Set for a container in its team's user namespace. The image and the options then choose its user, as for root.</summary>
+    public Linux.TeamIds? Ids { get; init; }
+
+    /// <summary>False for a team that lacks <see cref="Privileges.AgentLogins"/>.</summary>
+    public bool MayUseAgentLogins { get; init; } = true;
+
     /// <summary>The agent or a parameter asks for the kernel's no-new-privileges, although the image may choose the user.</summary>
     public bool IsConfined { get; init; }
 
@@ -122,6 +131,9 @@ internal sealed record VolumeMount(string? Source, string Target, bool IsReadOnl
 
     /// <summary>The source is a mount that exists only during the launch.</summary>
     public bool IsStaged { get; init; }
+
+    /// <summary>The source is the data of a volume that a project shares.</summary>
+    public bool IsOfGroup { get; init; }
 }
 
 /// <summary>A volume of Docker's engine, which outlives the container.</summary>

@@ -93,7 +93,8 @@ internal static class LaunchRules
     private static ProcessRequest RequestOf(ContainerizerLaunch launch)
     {
         var kind = launch.TaskInfo is null ? ProcessKind.Executor : ProcessKind.Task;
-        return ProcessRequests.Owned(kind, launch.User ?? ProcessRequest.Root, "ROLE") with { HasImage = true };
+        var owner = ProcessRequests.Owned(kind, launch.User ?? ProcessRequest.Root, "ROLE");
+        return owner with { HasImage = true, IsOfTeam = launch.IsOfTeam == true };
     }
 
     private static ContainerPlan WithSharedMemory(ContainerPlan plan, string? directory)
@@ -176,7 +177,8 @@ internal static class LaunchRules
         };
         if (named is not null) return plan with { Docker = plan.Docker with { Volumes = plan.Docker.Volumes.Add(named) } };
         var path = volume.SourcePath is { } given ? Path.Combine(plan.Directory, given) : null;
-        return plan with { Volumes = plan.Volumes.Add(new VolumeMount(path, target, isReadOnly)) };
+        var isOfGroup = volume.SourcePath?.Split('/') is [".volumes", _, SharedMount.DataDirectory];
+        return plan with { Volumes = plan.Volumes.Add(new VolumeMount(path, target, isReadOnly) { IsOfGroup = isOfGroup }) };
     }
 
     private static ContainerPlan WithContainer(ContainerPlan plan, ContainerInfo container, Values.Resources resources)

@@ -15,7 +15,7 @@ internal static class MemberMounts
     /// <param name="linkInImage">The target of the image's link at a full path, or null if there is no link.</param>
     public static string? Validate(ContainerPlan plan, IEnumerable<string> ofImage, Func<string, string?> linkInImage)
     {
-        if (!plan.GainsNoPrivileges) return null;
+        if (!plan.GainsNoPrivileges && plan.Ids is null) return null;
         if (Array.Find(OfKernel, path => linkInImage(path) is not null) is { } link)
             return $"{link} is a link in the image, so only root may run it: make it a directory";
 
@@ -32,8 +32,8 @@ internal static class MemberMounts
             var place = PlaceOf(target, volumes, linkInImage);
             if (IsReserved(place)) return Refusal(target);
 
-            // Some runtimes change its mode by path, into which the task's user could put a link.
-            if (volumes.Exists(volume => MountPaths.IsBelow(place, volume)))
+            // Some runtimes change its mode by path and as root, and the task's user could put a link there.
+            if (plan.Ids is null && volumes.Exists(volume => MountPaths.IsBelow(place, volume)))
                 return $"the tmpfs at {target} lies in a volume or the sandbox, which only root may ask for: choose another path";
         }
 

@@ -9,7 +9,8 @@ namespace MesosOrleans.ExternalContainerizer.Plans;
 internal sealed record AdmittedPlan(ContainerPlan Plan, Admission Admission);
 
 /// <summary>
-/// The container of a user other than root runs with that user's IDs on this machine, whatever the image says, and gains no privileges.
+/// A team's container runs in the team's user namespace. That of any other user but root runs with that user's IDs on this machine,
+/// whatever the image says, and gains no privileges.
 /// The masters have judged by the user's name whether the task may run (<c>run_tasks</c>, <c>--root_submissions</c>).
 /// </summary>
 internal static class TaskUserRules
@@ -22,8 +23,11 @@ internal static class TaskUserRules
     public static AdmittedPlan Admit(ContainerPlan plan, FileOwner owner, params ImmutableArray<string> granted)
     {
         var request = AsPlanned(plan) with { IsPrivileged = owner.IsRoot };
+        if (plan.Ids is not null) granted = granted.Add(Privileges.UserNamespace);
+
         var admission = Admission.Demand(request, granted, refusal => new ContainerizerException(refusal));
-        if (owner.IsRoot) return new(plan, admission);
+        plan = plan with { OwnerId = owner.Uid, MayUseAgentLogins = !request.IsOfTeam || granted.Contains(Privileges.AgentLogins) };
+        if (owner.IsRoot || plan.Ids is not null) return new(plan, admission);
 
         // A granted option 'user' replaces the owner, and so does not get the owner's groups.
         if (plan.User is not null) return new(plan with { Groups = [] }, admission);

@@ -44,6 +44,11 @@ internal static class AgentFlags
         "Directory on a file system in memory, below which the secrets of running tasks are kept. The default is /dev/shm if the agent "
         + "is not root, or /run is on a disk.");
 
+    internal static readonly Flag<ImmutableArray<string>?> SharedPaths = Flag.OptionalValue(
+        "shared_paths", new FlagKind<ImmutableArray<string>>(
+            "DIRS", "full paths with commas, for example /tmp/sockets", text => [.. text.Split(',').Select(FullPath)]),
+        "Directories in /tmp, /var/tmp or /dev/shm that teams' tasks share with the machine. They have their own otherwise.");
+
     internal static readonly Flag<string?> Adopt = Flag.Optional("adopt", FlagKinds.Path,
         "Work directory of a stopped Mesos agent. This agent takes over its reservations and volumes once, and leaves the data there.");
 
@@ -121,7 +126,7 @@ internal static class AgentFlags
         ImageFlags.Providers, .. ImageFlags.Store, .. TaskLimitFlags.All,
         .. ContainerizerFlags.All, .. IsolationFlags.All, .. SandboxFlags.All, .. DockerFlags.All, .. ProcessFlags.Deployment,
         SecurityFlags.Credential, SecurityFlags.AuthenticateHttp, SecurityFlags.AuthenticateHttpExecutors, SecurityFlags.HttpCredentials,
-        SecurityFlags.MetricsCredentials, SecurityFlags.Insecure, OwnerFlags.LocalUsers, JoinFlags.Join, SecretsDir,
+        SecurityFlags.MetricsCredentials, SecurityFlags.Insecure, OwnerFlags.LocalUsers, JoinFlags.Join, SecretsDir, SharedPaths,
         SecurityFlags.AuthenticateHttpReadOnly, SecurityFlags.AuthenticateHttpReadWrite, .. TlsFlags.All, LibprocessFlags.Enabled,
         ProcessFlags.MaxOpenPerClient, ProcessFlags.LoggingLevel, ProcessFlags.Quiet, ProcessFlags.LogDir,
     ]).WithRule(SecurityFlags.ReadersAreKnown).WithRule(SecurityFlags.AgentKnowsStrangers).WithRule(TlsFlags.AllOrNone)
@@ -146,4 +151,7 @@ internal static class AgentFlags
         _ = Values.Resources.Parse(MegabytesText.Expand(text));
         return text;
     }
+
+    private static string FullPath(string text) =>
+        text.StartsWith('/') ? Path.TrimEndingDirectorySeparator(text) : throw new FormatException($"'{text}' is not a full path");
 }

@@ -5,6 +5,8 @@ namespace MesosOrleans.Authentication;
 /// <summary>The users and agents of a cluster from <c>mesos init</c>. They add to <c>--credentials</c> and <c>--acls</c>.</summary>
 internal interface IUserDirectory
 {
+    TeamTable Teams { get; }
+
     Credential? Find(string principal);
 
     /// <summary>An agent's login of the former cluster key, which also works while that key is being replaced.</summary>

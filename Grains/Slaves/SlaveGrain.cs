@@ -32,6 +32,7 @@ internal sealed partial class SlaveGrain : Grain, ISlaveGrain, IInternalSlaveGra
     private readonly SlaveChannels _channels;
     private readonly LedgerReporter _ledger;
     private readonly SlaveRegistryClient _registry;
+    private readonly IUserDirectory? _users;
     private SlaveId? _id;
     private OperationWaiters? _operators;
     private DateTimeOffset? _registeredAt;
@@ -45,8 +46,9 @@ internal sealed partial class SlaveGrain : Grain, ISlaveGrain, IInternalSlaveGra
 
     public SlaveGrain(
         MasterSettings settings, MasterIdentity identity, PoolClient pool, MasterDowntime downtime, MasterInstruments instruments,
-        TimeProvider time, ILogger<SlaveGrain> log)
+        TimeProvider time, ILogger<SlaveGrain> log, IServiceProvider services)
     {
+        _users = services.GetService<IUserDirectory>();
         _settings = settings;
         _identity = identity;
         (_downtime, _downtimeSeen) = (downtime, downtime.Total);
@@ -223,7 +225,8 @@ internal sealed partial class SlaveGrain : Grain, ISlaveGrain, IInternalSlaveGra
         }
 
         RoleGrants? grants = null;
-        if (GatedLaunches.NeedGrants(submission))
+        var teams = _users?.Teams ?? TeamTable.None;
+        if (GatedLaunches.NeedGrants(submission, teams))
         {
             grants = await ServiceProvider.GetRequiredService<RoleGrantStore>().ReadOrLastKnown();
             if (grants is null) return Receipt.Busy;
@@ -248,6 +251,7 @@ internal sealed partial class SlaveGrain : Grain, ISlaveGrain, IInternalSlaveGra
         }
 
         Machine?.Grants = grants;
+        Machine?.Teams = teams;
         var result = Lifecycle.Submit(submission, judgement, Now, Effects);
         Machine?.Grants = null;
         Machine?.Secrets = null;

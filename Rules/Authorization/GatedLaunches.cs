@@ -9,7 +9,7 @@ namespace MesosOrleans.Authorization;
 internal static class GatedLaunches
 {
     /// <summary>Whether the host must read the <see cref="RoleGrants"/> before it submits these calls.</summary>
-    public static bool NeedGrants(FrameworkSubmission submission)
+    public static bool NeedGrants(FrameworkSubmission submission, TeamTable teams)
     {
         foreach (var call in submission.Calls.Items)
         {
@@ -18,6 +18,7 @@ internal static class GatedLaunches
             foreach (var task in accept.Tasks)
             {
                 if (NeedGrants(task, submission.Framework)) return true;
+                if (!IsBare(task) && teams.Of(task, submission.Framework) is [_, ..]) return true;
             }
         }
 
@@ -25,37 +26,45 @@ internal static class GatedLaunches
     }
 
     public static bool NeedGrants(TaskInfo task, FrameworkInfo framework) =>
-        !ProcessRequests.IsPlain(task) && RequestsOf(task, framework).Any(request => Privileges.NeededBy(request).Any());
+        !ProcessRequests.IsPlain(task) && RequestsOf(task, framework, TeamTable.None).Any(request => Privileges.NeededBy(request).Any());
 
     /// <summary>Replaces the tasks by ones with their grants, or returns why none of them may start.</summary>
     public static string? Admit(
-        ref ReadOnlySpan<TaskInfo> tasks, FrameworkInfo framework, RoleGrants? grants, SlaveInfo agent, AgentAllowance? allowance)
+        ref ReadOnlySpan<TaskInfo> tasks, FrameworkInfo framework, RoleGrants? grants, SlaveInfo agent, AgentAllowance? allowance,
+        TeamTable? teams = null)
     {
         grants ??= RoleGrants.None;
+        teams ??= TeamTable.None;
         TaskInfo[]? changed = null;
         for (var i = 0; i < tasks.Length; i++)
         {
-            if (ProcessRequests.IsPlain(tasks[i])) continue;
+            var identities = teams.Of(tasks[i], framework);
+            if (identities.IsEmpty && ProcessRequests.IsPlain(tasks[i])) continue;
 
             HashSet<string> granted = [];
-            foreach (var request in RequestsOf(tasks[i], framework))
+            foreach (var request in RequestsOf(tasks[i], framework, teams))
             {
                 granted.UnionWith(grants.GrantedTo(request));
                 if (LaunchGate.Validate(request, [.. granted, .. grants.AllowedOn(agent, allowance)]) is { } refusal) return refusal;
             }
 
             if (ExternalVolumes.CsiLaunches.Validate(tasks[i], agent, allowance) is { } lack) return lack;
-            if (granted.Count == 0) continue;
+            if (granted.Count == 0 && identities.IsEmpty) continue;
 
             changed ??= tasks.ToArray();
-            changed[i] = tasks[i] with { Grant = new([.. granted.Order(StringComparer.Ordinal)]) };
+            changed[i] = tasks[i] with { Grant = new([.. granted.Order(StringComparer.Ordinal)]) { Teams = identities } };
         }
 
         if (changed is not null) tasks = changed;
         return null;
     }
 
-    private static IEnumerable<ProcessRequest> RequestsOf(TaskInfo task, FrameworkInfo framework)
+    /// <summary>No privilege changes anything for such a task of a team.</summary>
+    private static bool IsBare(TaskInfo task) =>
+        ProcessRequests.IsPlain(task)
+        && task is { Command: null or { Uris.IsEmpty: true }, Executor: null or { Command.Uris.IsEmpty: true } };
+
+    private static IEnumerable<ProcessRequest> RequestsOf(TaskInfo task, FrameworkInfo framework, TeamTable teams)
     {
         var sent = task with
         {
@@ -67,7 +76,8 @@ internal static class GatedLaunches
         };
         var taskUser = TaskValidation.UserOf(task, framework);
         var executorUser = TaskValidation.ExecutorUserOf(task, framework);
-        return ProcessRequests.OfTask(task, taskUser, executorUser).Concat(ProcessRequests.OfTask(sent, taskUser, executorUser));
+        var requests = ProcessRequests.OfTask(task, taskUser, executorUser).Concat(ProcessRequests.OfTask(sent, taskUser, executorUser));
+        return requests.Select(teams.Mark);
     }
 
     // A containerizer gets a container's raw bytes if it has any, and a scheduler in C# can make those differ from its fields.

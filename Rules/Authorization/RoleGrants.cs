@@ -20,6 +20,10 @@ internal sealed record RoleGrants(ImmutableArray<PrivilegeGrant> OfPrivileges, I
 
         var ports = request.HostPorts.Where(port => ofRole.Contains(Privileges.AnyHostPort) || HasPort(request.Role, port));
         var others = Privileges.NeededBy(request).Select(need => need.Privilege).Where(IsHeld);
+
+        // Only the agent learns whether an image needs a login.
+        if (request is { IsOfTeam: true, HasImage: true } && IsHeld(Privileges.AgentLogins)) others = others.Append(Privileges.AgentLogins);
+
         return [.. others.Union(ports.Select(Privileges.OfHostPort))];
 
         bool IsHeld(string privilege) =>

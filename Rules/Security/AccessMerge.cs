@@ -29,11 +29,14 @@ internal static class AccessMerge
             SignOn = older.SignOn?.Revision > (newer.SignOn?.Revision ?? 0) ? older.SignOn : newer.SignOn,
             Users = [.. users.GroupBy(user => user.Name, (_, copies) => copies.MaxBy(user => user.Revision)!)],
             Tokens = [.. tokens.GroupBy(token => token.Id, (_, copies) => copies.Aggregate(Merge))],
+            Teams = [.. newer.Teams.Concat(older.Teams).GroupBy(team => team.Name, (_, copies) => copies.MaxBy(team => team.Revision)!)],
+            Identities = TeamRules.Merge(newer.Identities, older.Identities),
             RemovedUsers = [.. removed],
             RemovedNodes = [.. newer.RemovedNodes.Union(older.RemovedNodes)],
         };
         var isSame = merged.AuthorityStep == newer.AuthorityStep && merged.Users.SequenceEqual(newer.Users)
             && merged.Tokens.SequenceEqual(newer.Tokens) && ReferenceEquals(merged.SignOn, newer.SignOn)
+            && merged.Teams.SequenceEqual(newer.Teams) && merged.Identities.Length == newer.Identities.Length
             && (removed.Length, merged.RemovedNodes.Length) == (newer.RemovedUsers.Length, newer.RemovedNodes.Length);
         return isSame ? newer : merged;
     }

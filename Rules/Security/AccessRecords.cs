@@ -52,6 +52,13 @@ internal sealed record AccessState
     /// <summary>Set only in the registry, whose record lacks the removals of the <see cref="RemovalArchive"/>.</summary>
     [Id(11)]
     public string? LastRemovalPage { get; init; }
+
+    [Id(12)]
+    public ImmutableArray<StoredTeam> Teams { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>One for each Unix user that a member or a team has ever had, because its work and files outlast them.</summary>
+    [Id(13)]
+    public ImmutableArray<Protocol.TeamIdentity> Identities { get => field.IsDefault ? [] : field; init; }
 }
 
 /// <summary>The IDs of cluster keys.</summary>
@@ -138,3 +145,15 @@ internal sealed record StoredNode(
 /// <summary>Removed nodes and users that have left the access record. A page is written once, and never changes.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.RemovalPage")]
 internal sealed record RemovalPage([property: Id(0)] ImmutableArray<string> Nodes, [property: Id(1)] ImmutableArray<string> Users);
+
+/// <summary>A team. Its name is its role, and its members are the users who have that role and its Unix user.</summary>
+/// <param name="Name">A top-level role.</param>
+/// <param name="UnixUser">Whom its work runs as.</param>
+/// <param name="Revision">The time of its last change, in Unix milliseconds. Of two copies, the later one holds.</param>
+/// <param name="IsRemoved">The record stays, so that no older copy brings the team back.</param>
+[GenerateSerializer, Immutable, Alias("mesos.StoredTeam")]
+internal sealed record StoredTeam(
+    [property: Id(0)] string Name, [property: Id(1)] string UnixUser, [property: Id(2)] long Revision, [property: Id(3)] bool IsRemoved)
+{
+    public bool Includes(string[] roles, string[] unixUsers) => roles.Contains(Name) && unixUsers.Contains(UnixUser);
+}

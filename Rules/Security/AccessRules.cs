@@ -75,7 +75,7 @@ internal static partial class AccessRules
         _ when user.UnixUsers.Prepend(user.Name).FirstOrDefault(name => !UserName().IsMatch(name)) is { } bad =>
             $"'{bad}' is not a valid name: use up to 64 letters, digits, dots, dashes, underscores and @",
         { Kind: StoredUser.Member } =>
-            user is { Roles: [] } or { UnixUsers: [] } ? "a member of a team needs --roles and --unix_users" : null,
+            user is { Roles: [] } or { UnixUsers: [] } ? "a member needs --team, or else --roles and --unix_users" : null,
         { Kind: StoredUser.Operator or StoredUser.Reader } =>
             user is { Roles: [], UnixUsers: [] } ? null : "--roles and --unix_users are only for a member of a team",
         _ => $"'{user.Kind}' is not a kind of user: choose operator, member or reader",

@@ -82,6 +82,8 @@ internal sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func
     /// <summary>The host sets this while it submits launches that need privileges. Null grants none.</summary>
     internal Authorization.RoleGrants? Grants { get; set; }
 
+    internal Authorization.TeamTable? Teams { get; set; }
+
     internal AgentAllowance? Allowance { get; private set; }
 
     /// <summary>The agent has another <see cref="ProtocolVersion"/>. It keeps its session and its tasks, and nothing is offered.</summary>

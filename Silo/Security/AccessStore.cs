@@ -16,7 +16,7 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
         var key = identity.View.RecordKey;
         var stored = codec.Get(await Read((RecordKinds.Access.Name, key)), RecordKinds.Access, key);
         await Apply(stored, key);
-        if (stored?.Revision != identity.View.State.Revision || !ReferenceEquals(AccessRules.Announce(stored!, identity.Self), stored))
+        if (stored?.Revision != identity.View.State.Revision || !IsComplete(stored))
         {
             await Change(state => AccessRules.Announce(state, identity.Self));
         }
@@ -56,7 +56,7 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
             var stored = codec.Get(table, RecordKinds.Access, key);
             var archive = await Apply(stored, key);
             var before = identity.View.State;
-            after = await change(before, records);
+            after = TeamRules.WithIdentities(await change(TeamRules.WithIdentities(before), records));
             if (after != before) after = after with { Revision = AccessRules.NextRevision(before.Revision, time.GetUtcNow()) };
             if (after.Revision != stored?.Revision) Put(records, key, after, archive);
             return records.StagedBytes > 0;
@@ -71,6 +71,9 @@ internal sealed class AccessStore(SiloIdentity identity, RegistryRecordsClient r
         records.Put(RecordKinds.Access, key, record);
         if (page is not null) records.Put(RecordKinds.Removals, record.LastRemovalPage!, page);
     }
+
+    private bool IsComplete(AccessState stored) =>
+        ReferenceEquals(TeamRules.WithIdentities(AccessRules.Announce(stored, identity.Self)), stored);
 
     /// <summary>Merges the record and its pages into this silo's copy. Pages only get more, so the later read misses none.</summary>
     private async Task<RemovalArchive> Apply(AccessState? stored, string key)

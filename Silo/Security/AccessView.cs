@@ -28,6 +28,7 @@ internal sealed class AccessView
         _formerKey = keys.Find(state.Keys?.Former);
         _removed = [.. state.RemovedNodes];
         Users = [.. state.Users.Select(user => SignOnRules.Resolve(user, state.SignOn))];
+        Teams = new(TeamRules.IdentitiesOf(state));
         _records = Users.ToDictionary(user => user.Name);
         _users = state.Users.ToDictionary(user => user.Name, LoginOf);
     }
@@ -36,6 +37,9 @@ internal sealed class AccessView
 
     /// <summary>All users with the rights that they have now, including those of single sign-on.</summary>
     public ImmutableArray<StoredUser> Users { get; }
+
+    /// <summary>It also has the identities that the records will get with their next change.</summary>
+    public TeamTable Teams { get; }
 
     public SealingKey Key { get; }
 

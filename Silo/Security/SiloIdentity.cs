@@ -58,6 +58,8 @@ internal sealed class SiloIdentity : IUserDirectory
 
     public AccessView View => _view;
 
+    public TeamTable Teams => _view.Teams;
+
     /// <summary>Whether the latest records need a key that the folder does not have.</summary>
     public bool LacksKey => _lacksKey;
 

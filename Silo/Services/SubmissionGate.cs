@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Protocol;
 using MesosOrleans.Services;
@@ -9,7 +10,7 @@ namespace MesosOrleans.Silo.Services;
 /// Asks the <see cref="LaunchGate"/> about a definition when it is submitted or planned. A definition passes if its role's grants
 /// suffice, alone or with the flags of any one agent.
 /// </summary>
-internal sealed class SubmissionGate(RoleGrantStore store, IServiceAccess access, IGrainFactory grains)
+internal sealed class SubmissionGate(RoleGrantStore store, IServiceAccess access, IGrainFactory grains, IUserDirectory? users = null)
 {
     private const int CallsAtOnce = 32;
 
@@ -41,7 +42,7 @@ internal sealed class SubmissionGate(RoleGrantStore store, IServiceAccess access
     }
 
     private string? Validate(TaskTemplate task, RoleGrants grants, ImmutableArray<string> allowed, Func<int, bool> isPortOfOthers) =>
-        TemplateRequests.Of(task, access.DefaultUser, isPortOfOthers)
+        TemplateRequests.Of(task, access.DefaultUser, isPortOfOthers).Select((users?.Teams ?? TeamTable.None).Mark)
             .Select(request => LaunchGate.Validate(request, [.. grants.GrantedTo(request), .. allowed]))
             .FirstOrDefault(refusal => refusal is not null);
 

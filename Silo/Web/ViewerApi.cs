@@ -13,6 +13,8 @@ namespace MesosOrleans.Silo.Web;
 /// <summary>Runs routes of <c>/v2</c> as the viewer, so that a page shows what the API would answer, and no more.</summary>
 internal sealed class ViewerApi(IServiceProvider services, Viewer viewer, AuthorizationService acls, SiloIdentity? identity = null)
 {
+    public bool ShowsTeams => identity is not null;
+
     public bool ShowsUsers => identity is not null && acls.WorkOf(viewer.Principal).Check(AclAction.ManageAccess, null) is null;
 
     public static T Read<T>(IResult answer) =>
@@ -33,6 +35,10 @@ internal sealed class ViewerApi(IServiceProvider services, Viewer viewer, Author
     public async Task<(UserAnswer[]? Rows, string? Refusal)> Users() => identity is null
         ? (null, "Only a cluster that 'mesos init' has set up has users")
         : await List<UserAnswer>("/v2/users", ResourceRights.Managers, request => request.Handler<UserRoutes>().Answer());
+
+    public async Task<(TeamAnswer[]? Rows, string? Refusal)> Teams() => identity is null
+        ? (null, "Only a cluster that 'mesos init' has set up has teams")
+        : await List<TeamAnswer>("/v2/teams", ResourceRights.OwnWork, request => request.Handler<TeamRoutes>().Answer());
 
     private async Task<(T[]? Rows, string? Refusal)> List<T>(string route, ResourceRights rights, Func<ApiRequest, Task<IResult>> handler)
     {

@@ -6,7 +6,7 @@ PATH=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -1):$PATH
 # PostgreSQL refuses to run as root.
 if [ "$(id -u)" = 0 ]; then
     chown nobody . data/
-    exec setpriv --reuid=nobody --regid=nogroup --clear-groups sh "$0"
+    exec /usr/bin/setpriv --reuid=nobody --regid=nogroup --clear-groups sh "$0"
 fi
 
 if [ ! -d data/db ]; then

@@ -32,10 +32,11 @@ internal sealed record TokenRequest(
 internal sealed record TokenAnswer(
     string Id, string Kind, DateTimeOffset Expires, int? UsesLeft, string State, string? Token = null, double? RetireAfterSeconds = null);
 
-internal sealed record UserRequest(string Name, string Kind, string[]? Roles = null, string[]? UnixUsers = null);
+internal sealed record UserRequest(string Name, string Kind, string[]? Roles = null, string[]? UnixUsers = null, string? Team = null);
 
 /// <summary>A field that is left out stays as it is.</summary>
-internal sealed record UserChange(string? Kind = null, string[]? Roles = null, string[]? UnixUsers = null, bool NewSecret = false);
+internal sealed record UserChange(
+    string? Kind = null, string[]? Roles = null, string[]? UnixUsers = null, bool NewSecret = false, string? Team = null);
 
 /// <summary>Only a user of single sign-on has <c>LoginExpires</c>.</summary>
 internal sealed record UserAnswer(

@@ -12,7 +12,7 @@ internal static unsafe partial class Native
     public const int DoNotWait = 0x40, NoSignal = 0x4000;
     public const int NoHang = 1;
     public const int NewMountNamespace = 0x20000, NewPidNamespace = 0x20000000;
-    public const int NewNetworkNamespace = 0x40000000, NewUtsNamespace = 0x4000000;
+    public const int NewNetworkNamespace = 0x40000000, NewUtsNamespace = 0x4000000, NewIpcNamespace = 0x8000000;
     public const nuint Bind = 0x1000, Recursive = 0x4000, Slave = 0x80000, NoSetId = 2, NoDevices = 4, NoExecute = 8;
     public const short PollIn = 1, PollOut = 4;
 

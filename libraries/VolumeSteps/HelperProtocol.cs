@@ -16,6 +16,9 @@ internal static class HelperProtocol
 
     public const int MaxResultBytes = 256 << 10;
 
+    /// <summary>Is set for a helper that runs as root in a team's user namespace.</summary>
+    public const string TeamVariable = "MESOS_IN_TEAM_NAMESPACE";
+
     public const string PortVariable = "MESOS_STREAM_PORT", SecretVariable = "MESOS_STREAM_SECRET";
 
     /// <summary>The agent sets this to the ID of its cluster.</summary>

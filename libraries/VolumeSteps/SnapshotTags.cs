@@ -10,6 +10,9 @@ namespace MesosOrleans.VolumeSteps;
 /// </summary>
 internal sealed class SnapshotTags(ResticSnapshot snapshot)
 {
+    /// <summary>The snapshot's owners are those that a team's containers see.</summary>
+    public const string TeamOwners = "team-owners";
+
     private const string Draft = "draft";
     private const long NanosecondsPerTick = 100;
 
@@ -20,6 +23,8 @@ internal sealed class SnapshotTags(ResticSnapshot snapshot)
 
     /// <summary>The file with what restic does not restore. Null in a snapshot of 0.3.0.</summary>
     public string? ExtrasFile => Text("extras");
+
+    public bool HasTeamOwners => snapshot.Tags?.Contains(TeamOwners) == true;
 
     public static IEnumerable<string> OfDraft(SnapshotLabel label, string cluster) => [Draft, .. Of(label, cluster)];
 

@@ -88,7 +88,7 @@ internal static unsafe class Command
         var word = Array.IndexOf(arguments.Command, arguments.Helper);
         if (word < 0 || Native.access(argv[word], executable) == 0) return -1;
 
-        var fd = arguments.Volumes.Count > 0 ? opened : Native.Open(arguments.Command[word], 0);
+        var fd = arguments.CoversPaths ? opened : Native.Open(arguments.Command[word], 0);
         if (fd >= 0) argv[word] = Strings(["/proc/self/fd/" + inheritedAs])[0];
         return fd;
     }

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using MesosOrleans.FileTrees;
+using MesosOrleans.Linux;
 
 namespace MesosOrleans.Launcher;
 
@@ -17,8 +18,14 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
 
     private static int _reports = -1;
 
+    private int _userNamespace = -1;
+
     /// <summary>In the launcher: where <see cref="Reports"/> come from.</summary>
     public static int Reports => _reports;
+
+    private FileCredentials User => arguments.UserId > 0
+        ? new FileCredentials((uint)arguments.UserId, (uint)arguments.GroupId, arguments.Groups)
+        : FileCredentials.Root;
 
     /// <summary>In the launcher. Only the next child is in the new PID namespace; this process may have threads again afterwards.</summary>
     public static int Start(int stdin, int stdout, int stderr, LauncherArguments arguments, out int errno, out string failure)
@@ -60,14 +67,15 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         Native.SignalFd(Native.SigTerm);
 
         // The helper is opened as root, so that must happen before a volume can put another file at its path.
-        var helper = arguments.Volumes.Count > 0 && arguments.Helper is { } path ? Native.Open(path, 0) : -1;
+        var helper = arguments.CoversPaths && arguments.Helper is { } path ? Native.Open(path, 0) : -1;
         var failure = Prepare();
         var errno = Native.Errno;
         Native.KeepDescriptorsFromCommand(ReportFd);
+        int[] descriptors = _userNamespace < 0 ? [0, 1, 2] : [0, 1, 2, _userNamespace];
         var command = failure.Length > 0
             ? 0
             : Command.Spawn(
-                Command.Strings(arguments.Command), Command.OwnEnvironment(1), [0, 1, 2], arguments, out errno, out failure, helper);
+                Command.Strings(arguments.Command), Command.OwnEnvironment(1), descriptors, arguments, out errno, out failure, helper);
         if (command == 0)
         {
             Report(FailureReport.Of(errno, failure));
@@ -95,32 +103,30 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         var hasOwnName = arguments.Network.Length > 0;
 
         // Set-user-ID programs also trust files that a volume may cover. A session copies this setting, so it comes before the mounts.
-        var misleads = hasOwnName || arguments.Volumes.Count > 0;
+        var misleads = hasOwnName || arguments.Volumes.Count > 0 || arguments.HasWalls;
         if (misleads && arguments.UserId > 0 && !Native.ForbidNewPrivileges()) return "cannot forbid new privileges";
         if (arguments.Network.Length > 0 && TaskNetwork.Join(arguments.Network, arguments.Hostname) is [_, ..] failure) return failure;
+
+        Dictionary<string, int> ofParent = [];
+        if (arguments.HasWalls && SeparateIpc(ofParent) is [_, ..] unshared) return unshared;
         if (Native.unshare(Native.NewMountNamespace) != 0) return "cannot make a mount namespace";
         if (!MountCalls.TryMount(null, "/", Native.Slave | Native.Recursive)) return "cannot keep its mounts apart";
         foreach (var pair in arguments.Mounts)
         {
-            var colon = pair.IndexOf(':');
+            var colon = pair.LastIndexOf(':');
             if (!MountCalls.TryMount(pair[..colon], pair[(colon + 1)..], Native.Bind | Native.Recursive)) return "cannot mount " + pair;
         }
 
-        if (arguments.Volumes.Count > 0 && MountVolumes() is [_, ..] refusal) return refusal;
-
-        return arguments.PidNamespace && !MountCalls.TryMount("proc", "/proc", Native.NoSetId | Native.NoDevices | Native.NoExecute, "proc")
-            ? "cannot mount /proc"
-            : "";
-    }
-
-    private string MountVolumes()
-    {
-        var user = arguments.UserId > 0
-            ? new FileCredentials((uint)arguments.UserId, (uint)arguments.GroupId, arguments.Groups)
-            : FileCredentials.Root;
         try
         {
-            new TaskVolumes(user).Mount(arguments.Volumes);
+            if (arguments.Hidden.Count > 0) new TaskWalls(arguments, User).Build(ofParent);
+
+            // The walls and /proc come first, so that no volume can show what they hide.
+            const nuint Inert = Native.NoSetId | Native.NoDevices | Native.NoExecute;
+            if (arguments.PidNamespace && !MountCalls.TryMount("proc", "/proc", Inert, "proc")) return "cannot mount /proc";
+            if (arguments.Volumes.Count > 0) new TaskVolumes(User).Mount(arguments.Volumes);
+            if (arguments.FirstId > 0)
+                _userNamespace = UserNamespace.CreateForUser(new(User.UserId, User.GroupId, (uint)arguments.FirstId, User.Groups));
         }
         catch (IOException e)
         {
@@ -130,6 +136,13 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
         }
 
         return "";
+    }
+
+    private string SeparateIpc(Dictionary<string, int> ofParent)
+    {
+        if (arguments.Parent > 0) return TaskNamespaces.ShareWith(arguments.Parent, arguments.EnterStartTime, User, ofParent);
+
+        return Native.unshare(Native.NewIpcNamespace) == 0 ? "" : "cannot make an IPC namespace";
     }
 
     private static void Report(string line)

@@ -10,6 +10,7 @@ internal sealed class LauncherArguments
         + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay] [--oom-score=N]] "
         + "[--network=FILE --hostname=NAME] "
         + "[--volume=SOURCE --at=TARGET [--read-only] [--nested]]... "
+        + "[--walls [--hide=DIR]... [--keep=DIR]... [--parent=PID] [--first-id=N]] "
         + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] [--helper=PATH] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
@@ -36,6 +37,19 @@ internal sealed class LauncherArguments
     public uint[] Groups { get; private set; } = [];
 
     public bool PidNamespace { get; private set; }
+
+    /// <summary>Whether the command is a team's. It then has PID and IPC namespaces, and gains no privileges.</summary>
+    public bool HasWalls { get; private set; }
+
+    /// <summary>What <see cref="TaskWalls"/> covers, and what it leaves.</summary>
+    public List<string> Hidden { get; } = [];
+    public List<string> Kept { get; } = [];
+
+    /// <summary>The inner process of the container whose IPC namespace and temporary directories the command shares; 0 for none.</summary>
+    public int Parent { get; private set; }
+
+    /// <summary>The start of the team's range, if the command gets the team's user namespace as descriptor 3. Otherwise 0.</summary>
+    public int FirstId { get; private set; }
 
     /// <summary>The file of the network namespace that the command joins; empty for the host's network.</summary>
     public string Network { get; private set; } = "";
@@ -67,7 +81,7 @@ internal sealed class LauncherArguments
     /// <summary>The inner process of the task whose namespaces the command enters; 0 for none.</summary>
     public int Enter { get; private set; }
 
-    /// <summary>Tells that process from a later one with its ID; 0 for any.</summary>
+    /// <summary>Tells that process, or <see cref="Parent"/>, from a later one with its ID; 0 for any.</summary>
     public long EnterStartTime { get; private set; }
 
     public string? OomScore { get; private set; }
@@ -82,6 +96,9 @@ internal sealed class LauncherArguments
     public bool IsRelay { get; private set; }
 
     public bool Checkpoint => RunDirectory.Length > 0;
+
+    /// <summary>Whether a path may lead to another file for the command than for the launcher.</summary>
+    public bool CoversPaths => Volumes.Count > 0 || Hidden.Count > 0;
 
     /// <summary>Whether the command needs a process before it that prepares its namespaces from within.</summary>
     public bool HasInside => PidNamespace || Mounts.Count > 0 || Volumes.Count > 0 || Network.Length > 0 || Enter > 0;
@@ -136,6 +153,11 @@ internal sealed class LauncherArguments
             case "--network": Network = value; return value.Length > 0;
             case "--hostname": Hostname = value; return value.Length > 0;
             case "--pid-namespace": PidNamespace = true; return equals < 0;
+            case "--walls": HasWalls = true; PidNamespace = true; return equals < 0;
+            case "--hide": Hidden.Add(value); return value.Length > 0;
+            case "--keep": Kept.Add(value); return value.Length > 0;
+            case "--parent": return TakeNumber(value, n => Parent = n);
+            case "--first-id": return TakeNumber(value, n => FirstId = n);
             case "--argv0": Argv0 = value; return equals >= 0;
             case "--helper": Helper = value; return value.Length > 0;
             case "--goes-on": GoesOn = true; return equals < 0;

@@ -190,8 +190,11 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         if (_terminating || grace == 0) return;
         _terminating = true;
         if (!arguments.IsRelay) _tree.Signal(Native.SigTerm);
-        else if (_status < 0) Native.kill(_command, Native.SigTerm);
+        else if (_status < 0) Native.kill(RelayProcess(), Native.SigTerm);
     }
+
+    /// <summary>An inner process ignores SIGTERM. Its first child is the command.</summary>
+    private int RelayProcess() => arguments.HasInside && ProcessLists.ChildrenOf(_command) is [var first, ..] ? first : _command;
 
     /// <summary>Until nothing is left: a process that was forked behind our back is found when its parent's death has handed it to us.</summary>
     private void KillAll()

@@ -33,8 +33,34 @@ internal static unsafe class TaskNamespaces
 
         // The mounts come last, because they may replace /proc.
         var failure = Enter(pid, startTime, "net", Native.NewNetworkNamespace) + Enter(pid, startTime, "uts", Native.NewUtsNamespace);
+        if (failure.Length == 0) failure = Enter(pid, startTime, "ipc", Native.NewIpcNamespace);
         if (failure.Length == 0) failure = Enter(pid, startTime, "mnt", Native.NewMountNamespace);
         return failure.Length > 0 || ReturnTo(sandbox, outside) ? failure : "cannot start in " + sandbox;
+    }
+
+    /// <summary>Joins a task's IPC namespace, and adds a copy of each of its temporary directories' mounts to the table.</summary>
+    public static string ShareWith(int pid, long startTime, FileCredentials user, Dictionary<string, int> mounts)
+    {
+        var own = Native.Open("/proc/self/ns/mnt", 0);
+        var sandbox = Native.Open(".", Descriptors.PathOnly);
+        _ = Native.unshare(OwnFileSystem);
+        var failure = Enter(pid, startTime, "ipc", Native.NewIpcNamespace);
+        if (failure.Length == 0) failure = Enter(pid, startTime, "mnt", Native.NewMountNamespace);
+        if (failure.Length > 0) return failure;
+
+        foreach (var path in TaskWalls.TemporaryPaths)
+        {
+            var directory = user.Run(() => Native.Open(path, Descriptors.PathOnly));
+            if (directory < 0) continue;
+
+            mounts[path] = MountCalls.CopyTree(directory);
+            Native.close(directory);
+        }
+
+        var hasReturned = Native.setns(own, Native.NewMountNamespace) == 0 && Native.fchdir(sandbox) == 0;
+        Native.close(own);
+        Native.close(sandbox);
+        return hasReturned ? "" : "cannot leave the parent's mount namespace";
     }
 
     /// <summary>A volume may cover the sandbox's path with links, which root must not follow to another place.</summary>

@@ -28,6 +28,14 @@ internal sealed class TaskVolumes(FileCredentials user)
         }
     }
 
+    /// <summary>This process, and those of exec sessions, still read /proc as root.</summary>
+    public static void RefuseReserved(PathHandle target)
+    {
+        var path = target.RealPath;
+        if (path is "/" or "/proc" || path.StartsWith("/proc/", StringComparison.Ordinal))
+            throw new IOException("a volume cannot cover / or /proc; choose another container_path");
+    }
+
     private static PathHandle About(TaskVolume volume, Func<PathHandle> step)
     {
         try
@@ -65,11 +73,7 @@ internal sealed class TaskVolumes(FileCredentials user)
     private PathHandle Mount(PathHandle sandbox, PathHandle source, TaskVolume volume)
     {
         var target = user.Run(() => OpenTarget(sandbox, source, volume));
-
-        // This process, and those of exec sessions, still read /proc as root.
-        if (target.RealPath is "/" or "/proc" || target.RealPath.StartsWith("/proc/", StringComparison.Ordinal))
-            throw new IOException("a volume cannot cover / or /proc; choose another container_path");
-
+        RefuseReserved(target);
         if (volume.IsReadOnly) MountCalls.BindReadOnly(source, target);
         else MountCalls.Bind(source, target);
         return target;

@@ -7,6 +7,8 @@ namespace MesosOrleans.VolumeHelpers;
 /// <summary>What every step works with: its order, its volumes, its agent and its temporary files.</summary>
 internal sealed class StepContext(StepOrder order)
 {
+    public static bool IsInTeamNamespace => Environment.GetEnvironmentVariable(HelperProtocol.TeamVariable) is [_, ..];
+
     public StepOrder Order => order;
 
     public AgentDoor Agent { get; } = new();

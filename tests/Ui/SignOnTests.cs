@@ -53,6 +53,10 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await ada.Go("/ui/services/web");
         await ada.Go("/ui/users");
         await ada.Reads("manage_access");
+        await _mesos.Run("team add shop --limit=mem:2048");
+        await ada.Go("/ui/teams");
+        await ada.Reads("/teams/shop");
+        await ada.Picture("teams");
         await AnOperatorSeesTheUsers();
         Assert.Matches("sso/ada .* single sign-on", await _mesos.Run("audit"));
 

@@ -36,6 +36,8 @@ internal sealed class ExternalCalls(ExternalSettings settings)
         {
             var supplementary = owner.Groups.RemoveAll(group => group == owner.GroupId);
             launch = launch with { UserId = owner.UserId, GroupId = owner.GroupId, Groups = supplementary };
+            if (owner.Team is { } ids) launch = launch with { IsOfTeam = true, FirstId = owner.KeepsOwners ? ids.FirstId : null };
+            if (spec.Team is { IsOfCluster: true }) variables[Fetcher.FetcherProgram.UserId] = $"{owner.UserId}";
         }
 
         return new ExternalCall

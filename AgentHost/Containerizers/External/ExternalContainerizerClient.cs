@@ -13,7 +13,7 @@ internal sealed partial class ExternalContainerizerClient(
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
         spec.DemandAdmission();
-        var of = new ExternalContainerCallsClient(program, calls, spec, ContainerUserClient.Account(spec.User));
+        var of = new ExternalContainerCallsClient(program, calls, spec, ContainerUserClient.AccountOf(spec));
         if (spec.RunDirectory is { } run) await File.WriteAllBytesAsync(Path.Combine(run, MarkName), [], cancel);
         var container = await of.Launch(cancel) is { } problem ? throw new ContainerizerException(problem) : Monitored(spec, of);
         if (exec is not null && spec.Network is null && spec.Container?.Docker?.Network is DockerNetwork.Bridge or DockerNetwork.User)

@@ -48,6 +48,7 @@ internal static class LaunchArguments
             foreach (var mount in Networks.NameFiles.MountsOf(network)) yield return $"--mount={mount.Source}:{mount.Target}";
         }
 
+        foreach (var option in spec.Walls?.Arguments() ?? []) yield return option;
         if (spec.Rotation is { } rotation) yield return $"--rotate={rotation}";
         foreach (var option in spec.Exec?.Arguments() ?? []) yield return option;
         if (spec.GoesOn) yield return "--goes-on";
@@ -56,6 +57,7 @@ internal static class LaunchArguments
         if (spec.EndsItsChildren) yield return "--relay";
         yield return "--";
         foreach (var word in Prlimit.BeforeCommand(spec.Rlimits)) yield return word;
+        foreach (var word in spec.Walls?.BeforeCommand ?? []) yield return word;
         foreach (var argument in spec.Argv) yield return argument;
     }
 

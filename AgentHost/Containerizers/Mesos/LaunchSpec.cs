@@ -56,6 +56,9 @@ internal sealed record LaunchSpec
     /// <summary>Null for the host's network.</summary>
     public Networks.ContainerNetwork? Network { get; init; }
 
+    /// <summary>Null for a command that is no team's.</summary>
+    public LaunchWalls? Walls { get; init; }
+
     /// <summary>Whether its launcher is to offer itself for another command afterwards.</summary>
     public bool GoesOn { get; init; }
 

@@ -27,7 +27,8 @@ internal sealed class SpareLaunchersService(TaskLauncherClient launchers, TimePr
     public LaunchedTask Launch(LaunchSpec spec)
     {
         // What makes namespaces is given the launcher's own command line.
-        if (spec.Isolation is { PidNamespace: true } or { Mounts.Length: > 0 } || spec.Network is not null) return launchers.Launch(spec);
+        var hasNamespaces = spec.Isolation is { PidNamespace: true } or { Mounts.Length: > 0 } || spec.Network is not null;
+        if (hasNamespaces || spec.Walls is not null) return launchers.Launch(spec);
 
         // The next command must not inherit raised limits.
         if (!spec.Rlimits.IsEmpty) return launchers.Launch(spec);

@@ -24,7 +24,8 @@ internal sealed record AgentReaders(bool IsOn, CredentialsStore? People, Func<Cr
 /// <summary>Who asks an agent: by a secret (Basic) somebody of its own list, or by a pass of a silo (Bearer) somebody who may read.</summary>
 internal sealed partial class AgentCallersService(
     AgentReaders readers, AgentService agent, ExecutorService executors, LimitInstruments instruments, TimeProvider time,
-    ILogger<AgentCallersService> log, ExecutorCallers executorCallers, Machines.SiloClock siloClock) : IHttpCallers
+    ILogger<AgentCallersService> log, ExecutorCallers executorCallers, Machines.SiloClock siloClock, Teams.TeamDirectory teams)
+    : IHttpCallers
 {
     private readonly ShownSecrets _shown = new(readers.Find, time);
 
@@ -66,7 +67,7 @@ internal sealed partial class AgentCallersService(
         http.Features.Set(reader.Views);
         http.Features.Set(new SandboxReader(
             reader, (sandbox, user) => executors.Read(machine => new AgentView(machine, reader.Views).HiddenBy(sandbox, user)),
-            container => executors.Read(machine => new AgentView(machine, reader.Views).UserOf(container)), log));
+            container => executors.Read(machine => new AgentView(machine, reader.Views).UserOf(container)), teams.UserWith, log));
         return reader.Principal;
     }
 

@@ -96,7 +96,7 @@ internal sealed partial class CsiAttachment(
 
     private async Task<string> Attach(ContainerSpec spec, Volume volume, int index, CancellationToken cancel)
     {
-        var user = ContainerUserClient.Account(spec.User);
+        var user = ContainerUserClient.AccountOf(spec);
         var order = new CsiOrder(volume.Source!.Csi!.StaticProvisioning!, Reveal);
         var wanted = ClaimOf(spec, volume);
         var use = uses.Join(await mounter.Plan(wanted, order, (spec.Parent ?? spec.Id).Value, cancel));
@@ -118,7 +118,7 @@ internal sealed partial class CsiAttachment(
 
         // Root's files may be older than the cluster's use of the volume.
         var takesFiles = isOnlyWriter && !isOfRoot;
-        if (takesOwnership && user is { UserId: not 0 }) Give(use, user, takesFiles);
+        if (takesOwnership && user is { UserId: not 0 } && !user.MayKeep(use.Record.Target)) Give(use, user, takesFiles);
 
         uses.Change(use, record => record with { Viewers = [.. record.Viewers.Union([spec.Id.Value])] });
         var name = $"{index}{VolumeLink.SuffixOf(takesOwnership, takesFiles)}";

@@ -51,6 +51,7 @@ internal sealed class HelperAttachment(IServiceProvider services, VolumeAttachme
             [HelperProtocol.PortVariable] = $"{door.Port}",
             [HelperProtocol.SecretVariable] = door.Secret,
             [HelperProtocol.ClusterVariable] = link.ClusterId ?? "",
+            [HelperProtocol.TeamVariable] = spec is { Team: not null, KeepsOwners: true } ? "1" : "",
         });
     }
 

@@ -91,6 +91,14 @@ internal sealed class HelperLauncher(
         return new() { Helper = helper, Mounts = HelperTasks.MountsOf(copy, pool.Offer.Resources) };
     }
 
+    /// <summary>The copy's present version counts too, because it has written the files.</summary>
+    private static bool MayServeImages(ServiceState service, int number)
+    {
+        TaskTemplate[] versions = [service.Definition.Task, (service.HolderOf(number)?.Definition ?? service.Definition).Task];
+        var tasks = versions.Concat(versions.SelectMany(task => task.Pod?.Containers ?? []).Select(container => container.Task));
+        return GroupVolumes.IsHolder(service.Definition) || tasks.Any(task => TaskBuilder.ImageOf(task) is not null);
+    }
+
     private static string AddressOf(Offer offer) => IPAddress.TryParse(offer.Ip, out var ip)
         ? new IPEndPoint(ip, offer.Port).ToString()
         : $"{offer.Hostname}:{offer.Port}";
@@ -135,7 +143,9 @@ internal sealed class HelperLauncher(
 
     private void Launch(VolumeOperation operation, HelperSide side, OfferPool pool, Placement placement, TaskSetup setup)
     {
-        var order = orders.Of(operation, _table.Services[operation.Request.ServiceId]);
+        var service = _table.Services[operation.Request.ServiceId];
+        var order = orders.Of(operation, service);
+        setup = setup with { Helper = setup.Helper! with { KeepsOwners = MayServeImages(service, operation.Request.Number) } };
         var task = HelperTasks.Build(operation, order, side, placement, setup, state.Access.DefaultUser);
         pool.Launch(task);
         pool.CountLaunchOf(RoomDemand.KeyOfOperation(operation.Id));

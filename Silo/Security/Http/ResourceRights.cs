@@ -28,6 +28,9 @@ internal sealed record ResourceRights(HttpAccess Access)
     /// <summary>An action that every method needs.</summary>
     public AclAction? Action { get; init; }
 
+    /// <summary>Only a change needs <see cref="Action"/>. The answers leave out what is hidden.</summary>
+    public bool IsReadByAll { get; init; }
+
     /// <summary>Tells a principal that lacks <see cref="Action"/> what to do.</summary>
     public string Advice { get; init; } = "Ask an operator";
 
@@ -44,7 +47,7 @@ internal sealed record ResourceRights(HttpAccess Access)
             DemandOperator(request);
         }
 
-        DemandAction(request);
+        if (request.IsChange || !IsReadByAll) DemandAction(request);
         return true;
     }
 

@@ -34,6 +34,9 @@ internal static partial class TrustEndpoints
         if (identity is null) managers = managers with { Advice = NotManaged };
         app.MapV2("whoami", ResourceRights.OwnWork, "The caller's name, kind, roles and Unix users.", UserRoutes.WhoAmI);
         app.MapV2("users", managers, "Users: GET, POST, and PATCH and DELETE of /NAME.", request => Managed<UserRoutes>(request).Answer());
+        app.MapV2(
+            "teams", managers with { IsReadByAll = true }, "Teams: GET, POST, and GET and DELETE of /NAME.",
+            request => Managed<TeamRoutes>(request).Answer());
         app.MapV2("tokens", managers, "Join tokens: GET, POST, and DELETE of /ID.", request => Managed<TokenRoutes>(request).Answer());
         app.MapV2(
             "nodes", managers, "Joined machines: GET, GET and DELETE of /ID, and POST /ID/retire.",

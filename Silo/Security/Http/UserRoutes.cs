@@ -15,7 +15,7 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
         return (request.Method, request.Parts) switch
         {
             ("GET", []) => ApiRequest.Json((await store.Refresh()).Users.Select(Describe).ToArray()),
-            ("POST", []) => ApiRequest.Json(await Add(AccessView.NewUser(await request.Http.ReadBody<UserRequest>()))),
+            ("POST", []) => ApiRequest.Json(await Add(await request.Http.ReadBody<UserRequest>())),
             ("PATCH", [var name]) => ApiRequest.Json(await Update(name, await request.Http.ReadBody<UserChange>())),
             ("PATCH", ["sso", _]) => throw new ApiException(409, "A user of single sign-on has the rights of its groups, which "
                 + "'mesos sso map' changes. 'mesos user remove' ends its login"),
@@ -53,8 +53,9 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
         return Describe(user) with { Secret = login.Secret, Code = view.Format(JoinToken.Login, login) };
     }
 
-    private async Task<UserAnswer> Add(StoredUser user)
+    private async Task<UserAnswer> Add(UserRequest wanted)
     {
+        var user = AccessView.NewUser(await TeamRoutes.Expand(wanted, store));
         Validate(user, access);
         var view = await store.Change(state => credentials.Find(user.Name) is null
             ? UserRules.Add(state, user)
@@ -65,9 +66,10 @@ internal sealed class UserRoutes(ApiRequest request, AccessStore store, ServiceA
 
     private async Task<UserAnswer> Update(string name, UserChange change)
     {
-        if (change == new UserChange()) throw new ApiException(422, "give --kind, --roles, --unix_users or --new_secret");
+        if (change == new UserChange()) throw new ApiException(422, "give --kind, --team, --roles, --unix_users or --new_secret");
 
-        var edit = new UserEdit(change.Kind, change.Roles, change.UnixUsers, change.NewSecret ? AccessView.NewSalt() : null);
+        var rights = await TeamRoutes.Expand(new(name, StoredUser.Member, change.Roles, change.UnixUsers, change.Team), store);
+        var edit = new UserEdit(change.Kind, rights.Roles, rights.UnixUsers, change.NewSecret ? AccessView.NewSalt() : null);
         StoredUser? user = null;
         var view = await store.Change(state =>
         {

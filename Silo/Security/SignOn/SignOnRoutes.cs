@@ -71,7 +71,7 @@ internal sealed class SignOnRoutes(ApiRequest request, AccessStore store, Servic
     private async Task<MessageAnswer> Map(UserRequest wanted)
     {
         // The rules for a user's rights hold for a group's too, but not those for its name.
-        var rights = AccessView.NewUser(wanted with { Name = "group" });
+        var rights = AccessView.NewUser(await TeamRoutes.Expand(wanted with { Name = "group" }, store));
         UserRoutes.Validate(rights, access);
         await Change(settings => SignOnRules.ValidateGroup(wanted.Name, settings) is { } problem
             ? throw new ApiException(422, problem)

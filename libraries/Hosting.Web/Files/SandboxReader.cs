@@ -6,7 +6,8 @@ namespace MesosOrleans.AgentHost.Http;
 
 /// <summary>Who reads by a pass, and whose sandboxes. It stands among the features of a request; who asks without one may read all that there is.</summary>
 internal sealed partial class SandboxReader(
-    AgentReader reader, Func<SandboxAddress, string, string?> hiddenBy, Func<string, string?> userOf, ILogger log)
+    AgentReader reader, Func<SandboxAddress, string, string?> hiddenBy, Func<string, string?> userOf, Func<uint, string?> teamUserOf,
+    ILogger log)
 {
     /// <summary>Null: the file may be read. Otherwise the answer.</summary>
     public static IResult? Refuse(HttpContext http, SandboxAddress file) => http.Features.Get<SandboxReader>()?.Refuse(file);
@@ -28,7 +29,7 @@ internal sealed partial class SandboxReader(
 
         // Root has it until the launch, and keeps it if the launch fails.
         var intended = sandbox.UserId == 0 ? userOf(new DirectoryInfo(file.Sandbox).LinkTarget ?? Path.GetFileName(file.Sandbox)) : null;
-        var user = intended ?? new FileOwnerClient().User(sandbox.UserId);
+        var user = intended ?? teamUserOf(sandbox.UserId) ?? new FileOwnerClient().User(sandbox.UserId);
         var action = !reader.Sandboxes.Allow(user) ? "access_sandboxes" : reader.Views.HidesAny ? hiddenBy(file, user) : null;
         return action is null ? null : (action, $"the sandboxes of user {user}");
     }

@@ -12,6 +12,8 @@ internal static unsafe partial class MountCalls
     private const int OpenTreeNumber = 428, MoveMountNumber = 429, SetAttributesNumber = 442;
     private const int CloneTree = 1, EmptyPath = 0x1000, WholeTree = 0x8000, FromDescriptor = 4, ToDescriptor = 0x40;
     private const int AttributeWords = 4, Detach = 2, NoFollow = 8;
+    private const ulong MapsIds = 0x100000;
+    private const nuint Remount = 32;
 
     /// <summary>Calls mount(2). If that fails, the reason is in <see cref="Native.Errno"/>.</summary>
     public static bool TryMount(string? source, string target, nuint flags, string? type = null, string? options = null) =>
@@ -25,23 +27,42 @@ internal static unsafe partial class MountCalls
         Check(mount(source.ProcPath, target.ProcPath, null, Native.Bind | Native.Recursive, null), "cannot mount");
 
     /// <summary>As <see cref="Bind"/>, and the mounts below the source are read-only too. It needs Linux 5.12.</summary>
-    public static void BindReadOnly(PathHandle source, PathHandle target)
+    public static void BindReadOnly(PathHandle source, PathHandle target) =>
+        BindWith(source, target, ReadOnly, userNamespace: 0, "a read-only volume needs Linux 5.12");
+
+    /// <summary>Shows the source with the owners that its files have inside a user namespace.</summary>
+    public static void BindMapped(PathHandle source, PathHandle target, int userNamespace) =>
+        BindWith(source, target, MapsIds, userNamespace, "cannot map the owners of the image's files");
+
+    /// <summary>Whether the directory's own file system can do that. It mounts nothing.</summary>
+    public static bool CanMap(PathHandle directory, int userNamespace)
     {
         byte empty = 0;
-        var flags = CloneTree | EmptyPath | WholeTree | Native.CloseOnExec;
-        var tree = (int)syscall(OpenTreeNumber, source.Descriptor, (nint)(&empty), flags, 0, 0);
-        Check(tree, "a read-only volume needs Linux 5.12");
-        try
-        {
-            Check(SetAttributes(tree, ReadOnly), "a read-only volume needs Linux 5.12");
-            var moved = syscall(MoveMountNumber, tree, (nint)(&empty), target.Descriptor, (nint)(&empty), FromDescriptor | ToDescriptor);
-            Check((int)moved, "cannot mount");
-        }
-        finally
-        {
-            Native.close(tree);
-        }
+        var tree = (int)syscall(OpenTreeNumber, directory.Descriptor, (nint)(&empty), CloneTree | EmptyPath | Native.CloseOnExec, 0, 0);
+        if (tree < 0) return false;
+
+        var isMapped = SetAttributes(tree, MapsIds, userNamespace) == 0;
+        Native.close(tree);
+        return isMapped;
     }
+
+    /// <summary>Returns a copy of a directory's mounts that belongs to no namespace yet, or -1.</summary>
+    public static int CopyTree(int directory)
+    {
+        byte empty = 0;
+        return (int)syscall(OpenTreeNumber, directory, (nint)(&empty), CloneTree | EmptyPath | WholeTree | Native.CloseOnExec, 0, 0);
+    }
+
+    /// <summary>Puts what <see cref="CopyTree"/> has returned at the target.</summary>
+    public static void Attach(int tree, PathHandle target)
+    {
+        byte empty = 0;
+        var moved = syscall(MoveMountNumber, tree, (nint)(&empty), target.Descriptor, (nint)(&empty), FromDescriptor | ToDescriptor);
+        Check((int)moved, "cannot mount");
+    }
+
+    /// <summary>Leaves the mounts below the path writable. It does nothing if the path is no mount point.</summary>
+    public static void MakeTopReadOnly(string path) => _ = mount(null, path, null, Remount | Native.Bind | (nuint)ReadOnly, null);
 
     /// <summary>Sets attributes on a mount and on those below it. Returns false if the kernel is too old for that.</summary>
     public static bool TryRestrict(PathHandle mounted, ulong attributes) => SetAttributes(mounted.Descriptor, attributes) == 0;
@@ -67,10 +88,25 @@ internal static unsafe partial class MountCalls
         if (result < 0 && Native.Errno != NotMounted) Check(result, "cannot unmount " + path);
     }
 
-    private static int SetAttributes(int descriptor, ulong attributes)
+    private static void BindWith(PathHandle source, PathHandle target, ulong attributes, int userNamespace, string failure)
+    {
+        var tree = CopyTree(source.Descriptor);
+        Check(tree, failure);
+        try
+        {
+            Check(SetAttributes(tree, attributes, userNamespace), failure);
+            Attach(tree, target);
+        }
+        finally
+        {
+            Native.close(tree);
+        }
+    }
+
+    private static int SetAttributes(int descriptor, ulong attributes, int userNamespace = 0)
     {
         byte empty = 0;
-        var request = stackalloc ulong[AttributeWords] { attributes, 0, 0, 0 };
+        var request = stackalloc ulong[AttributeWords] { attributes, 0, 0, (ulong)userNamespace };
         var size = AttributeWords * sizeof(ulong);
         return (int)syscall(SetAttributesNumber, descriptor, (nint)(&empty), EmptyPath | WholeTree, (nint)request, size);
     }

@@ -25,12 +25,14 @@ internal sealed partial class OwnerTransfer
     private readonly uint _user;
     private readonly uint _group;
     private readonly bool _takesRoots;
+    private readonly uint? _takenRange;
 
     // A new name changes a file's time, so one name that moves ahead of the walk does not count twice.
     private readonly Dictionary<(FileLocation File, long Changed), int> _namesSeen = [];
 
-    private OwnerTransfer(FileStatus top, uint user, uint group, bool takesRoots)
+    private OwnerTransfer(FileStatus top, uint user, uint group, bool takesRoots, uint? takenRange)
     {
+        _takenRange = takenRange;
         _top = top;
         _user = user;
         _group = group;
@@ -45,13 +47,15 @@ internal sealed partial class OwnerTransfer
     /// <param name="user">The new owner.</param>
     /// <param name="group">Replaces the top directory's group, also in the files that change their owner.</param>
     /// <param name="takesRoots">Root's files follow too, even if the user has the top directory already.</param>
+    /// <param name="takenRange">The first ID of a team's range, whose files follow in the same way.</param>
     /// <exception cref="IOException">The system refuses. A later call continues.</exception>
-    public static void Give(string directory, uint user, uint group, bool takesRoots = false)
+    public static void Give(string directory, uint user, uint group, bool takesRoots = false, uint? takenRange = null)
     {
         using var top = DirectoryHandle.Open(directory);
-        if (ReadNote(top.ProcPath) is [var notedUser, var notedGroup]) Transfer(top, notedUser, notedGroup, takesRoots: false);
+        if (ReadNote(top.ProcPath) is [var notedUser, var notedGroup])
+            Transfer(top, notedUser, notedGroup, takesRoots: false, takenRange: null);
 
-        Transfer(top, user, group, takesRoots);
+        Transfer(top, user, group, takesRoots, takenRange);
     }
 
     private static uint[]? ReadNote(string directory)
@@ -60,13 +64,13 @@ internal sealed partial class OwnerTransfer
         return getxattr(directory, NextOwnerAttribute, note, NoteBytes) == NoteBytes ? note : null;
     }
 
-    private static void Transfer(DirectoryHandle top, uint user, uint group, bool takesRoots)
+    private static void Transfer(DirectoryHandle top, uint user, uint group, bool takesRoots, uint? takenRange)
     {
         var status = FileStatusStore.Behind(top.ProcPath) ?? throw Failure(RawName.Of("."));
-        if (status.UserId != user || takesRoots)
+        if (status.UserId != user || takesRoots || takenRange is not null)
         {
             _ = setxattr(top.ProcPath, NextOwnerAttribute, [user, group], NoteBytes, 0);
-            new OwnerTransfer(status, user, group, takesRoots).GiveContent(top);
+            new OwnerTransfer(status, user, group, takesRoots, takenRange).GiveContent(top);
         }
 
         top.SetOwner(RawName.Of("."), user, group);
@@ -98,12 +102,15 @@ internal sealed partial class OwnerTransfer
         }
 
         var isRoots = _takesRoots && status.UserId == 0;
-        var follows = status.UserId != _user && (isRoots || status.UserId == _top.UserId);
+        var follows = status.UserId != _user && (isRoots || status.UserId == _top.UserId || IsInTakenRange(status.UserId));
         if (!follows || !IsLastName(status)) return;
 
-        var group = status.GroupId == _top.GroupId || (isRoots && status.GroupId == 0) ? _group : SameGroup;
+        var groupFollows = status.GroupId == _top.GroupId || (isRoots && status.GroupId == 0) || IsInTakenRange(status.GroupId);
+        var group = groupFollows ? _group : SameGroup;
         if (fchownat(file, "", _user, group, EmptyPath) != 0) throw Failure(name);
     }
+
+    private bool IsInTakenRange(uint id) => _takenRange is { } first && Linux.TeamIds.IsInRange(id, first);
 
     // Linux before 5.8 does not mark the root of a mount.
     private bool IsMount(FileStatus status) =>

@@ -20,9 +20,9 @@ internal enum MissingPath
 /// </summary>
 internal sealed partial class PathHandle : IDisposable
 {
-    public const int NotFound = 2;
+    public const int NotFound = 2, Denied = 13;
 
-    private const int Denied = 13, Exists = 17, NotDirectory = 20, TooManyLinks = 40;
+    private const int Exists = 17, NotDirectory = 20, TooManyLinks = 40;
     private const int LinksMax = 40, PathMax = 4096;
     private const int DirectoryMode = 0b111_101_101, RegularFileMode = 0b110_100_100;
     private const int Exclusive = 0x80;

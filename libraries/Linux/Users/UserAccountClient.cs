@@ -11,6 +11,16 @@ namespace MesosOrleans.AgentHost.Containerizers;
 internal sealed record UserAccount(string Name, uint UserId, uint GroupId, ImmutableArray<uint> Groups)
 {
     public string Home { get; init; } = "/";
+
+    /// <summary>Set for the user of a team.</summary>
+    public Linux.TeamIds? Team { get; init; }
+
+    /// <summary>Whether its process has the team's user namespace, where files may belong to any of the team's IDs.</summary>
+    public bool KeepsOwners { get; init; }
+
+    /// <summary>Whether a directory is in the hands of such a process already, and must not be given to this user.</summary>
+    public bool MayKeep(string directory) => KeepsOwners && FileTrees.FileStatusStore.Behind(directory)?.UserId is { } owner
+        && Team!.Owns(owner) && !FileTrees.OwnerTransfer.NeedsWalk(directory, owner);
 }
 
 /// <summary>Looks users up where the system does (files, directory services), and gives files to them.</summary>

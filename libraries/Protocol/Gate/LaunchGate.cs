@@ -34,6 +34,7 @@ internal static class LaunchGate
         foreach (var need in Privileges.NeededBy(request))
         {
             if (granted.Contains(need.Privilege)) continue;
+            if (granted.Contains(Privileges.UserNamespace) && Privileges.EndsAtUserNamespace(need.Privilege, request)) continue;
 
             if (CsiPrivileges.IsOne(need.Privilege))
             {

@@ -10,7 +10,12 @@ internal sealed record PrivilegeNeed(string Privilege, string Subject);
 
 /// <summary>The privileges that the masters have granted to one task. The agent adds those of its own flags.</summary>
 [GenerateSerializer, Immutable, Alias("mesos.LaunchGrant")]
-internal sealed record LaunchGrant([property: Id(0)] ImmutableArray<string> Privileges);
+internal sealed record LaunchGrant([property: Id(0)] ImmutableArray<string> Privileges)
+{
+    /// <summary>Those of the task's and its executor's users that are teams'.</summary>
+    [Id(1)]
+    public ImmutableArray<TeamIdentity> Teams { get => field.IsDefault ? [] : field; init; }
+}
 
 /// <summary>The privileges that an agent's flags allow to every task.</summary>
 /// <param name="Privileges">Their names.</param>
@@ -34,7 +39,15 @@ internal static class Privileges
     /// <summary>Parameters and kinds of volumes that no list names. Only another containerizer could honour them.</summary>
     public const string Unlisted = "unlisted";
 
+    /// <summary>Lends a team's tasks the agent's own logins to registries and to Hadoop.</summary>
+    public const string AgentLogins = "agent-logins";
+
+    /// <summary>No operator grants this. An agent has it if it runs a team's images in the team's user namespace.</summary>
+    public const string UserNamespace = "user-namespace";
+
     private const string HostPortPrefix = "publish:";
+
+    private static readonly ImmutableArray<string> HadoopSchemes = ["hdfs", "hftp", "s3", "s3n", "s3a"];
 
     /// <summary>Every release of the bundled containerizer refuses these by itself, unless its flags allow them.</summary>
     public static ImmutableArray<string> CheckedByContainerizer { get; } =
@@ -46,7 +59,13 @@ internal static class Privileges
     /// <summary>These only keep teams apart, so a cluster in which everybody may run as root grants them to all.</summary>
     public static ImmutableArray<string> BetweenTeams { get; } = [Link, AnyHostPort, Unlisted];
 
-    public static ImmutableArray<string> Names { get; } = [.. CheckedByContainerizer, .. BetweenTeams];
+    public static ImmutableArray<string> Names { get; } = [.. CheckedByContainerizer, .. BetweenTeams, AgentLogins];
+
+    public static bool IsHadoopScheme(string scheme) => HadoopSchemes.Contains(scheme, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Whether what this privilege allows would end at the process's own user namespace, if it gets one.</summary>
+    public static bool EndsAtUserNamespace(string privilege, ProcessRequest request) =>
+        request is { IsOfTeam: true, HasImage: true } && privilege is "user" or "cap-add";
 
     public static string OfHostPort(int port) => HostPortPrefix + port.ToString(CultureInfo.InvariantCulture);
 
@@ -79,6 +98,8 @@ internal static class Privileges
         if (!request.Namespaces.IsEmpty) yield return Option("network");
         foreach (var need in request.Mounts.SelectMany(NeededBy)) yield return need;
         foreach (var port in request.HostPorts) yield return new(OfHostPort(port), $"host port {port}");
+        if (request.IsOfTeam && request.Fetches.Any(uri => uri.Split("://") is [var scheme, _, ..] && IsHadoopScheme(scheme.Trim())))
+            yield return new(AgentLogins, "a fetch with the agent's hadoop");
     }
 
     // A named volume has no owner, and the options of the local driver can mount any directory of the host.

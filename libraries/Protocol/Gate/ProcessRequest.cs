@@ -74,6 +74,9 @@ internal sealed record ProcessRequest
     /// <summary>Whether the user is root or the agent's own. No privilege would add to what such a user has.</summary>
     public required bool IsPrivileged { get; init; }
 
+    /// <summary>Whether the user has a <see cref="TeamIdentity"/>.</summary>
+    public bool IsOfTeam { get; init; }
+
     /// <summary>The user that the command itself names. For a privileged owner, it replaces the image's <c>USER</c>.</summary>
     public string? NamedUser { get; init; }
 

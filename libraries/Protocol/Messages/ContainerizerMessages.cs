@@ -63,6 +63,14 @@ public sealed record ContainerizerLaunch
     [Id(94)]
     internal uint? GroupId { get; init; }
 
+    /// <summary>An extension: true if <see cref="User"/> is a team's.</summary>
+    [Id(95)]
+    internal bool? IsOfTeam { get; init; }
+
+    /// <summary>An extension: the start of the team's range of IDs, if the container is to run in the team's user namespace.</summary>
+    [Id(96)]
+    internal uint? FirstId { get; init; }
+
     /// <summary>An extension: how far the whole container may burst above its resources.</summary>
     [Id(98)]
     internal ImmutableArray<TaskLimit> Limits { get; init; } = [];

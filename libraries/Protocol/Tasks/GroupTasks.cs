@@ -23,7 +23,8 @@ internal static class GroupTasks
     /// <summary>Whether the task asks for something that a child process of the executor cannot have.</summary>
     public static bool NeedsContainer(TaskInfo task, string frameworkUser) =>
         task.Container is { Volumes.IsEmpty: false } or { Mesos.Image: not null } or { RlimitInfo.IsEmpty: false }
-        || IsOtherUser(task.Command, frameworkUser) || PodLabels.RoleOf(task) is not null;
+        || IsOtherUser(task.Command, frameworkUser) || PodLabels.RoleOf(task) is not null
+        || (task.Grant is { Teams.IsEmpty: false } && !task.Resources.Volumes.IsEmpty);
 
     public static bool IsOtherUser(CommandInfo? command, string frameworkUser) =>
         command?.User is { Length: > 0 } user && user != frameworkUser;

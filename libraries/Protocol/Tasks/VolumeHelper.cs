@@ -28,6 +28,10 @@ internal sealed record VolumeHelper
     [Id(3)]
     public HelperPeer? Peer { get; init; }
 
+    /// <summary>Images use the volumes. A team's helper then runs in the team's user namespace, where it can read and set owners.</summary>
+    [Id(4)]
+    public bool KeepsOwners { get; init; }
+
     public static string NewToken() => RandomNumberGenerator.GetHexString(64, lowercase: true);
 
     public static string HashOf(string token) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));

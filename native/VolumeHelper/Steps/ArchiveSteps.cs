@@ -82,10 +82,16 @@ internal sealed class ArchiveSteps(StepContext step)
     {
         using var client = AgentDoor.OpenStream(ClientTimeout);
         var last = "";
-        var options = new ChildOptions { Input = (int)client.Handle, OnOutput = line => last = line };
+        HashSet<bool> harmless = [];
+        var options = new ChildOptions
+        {
+            Input = (int)client.Handle,
+            OnOutput = line => last = line,
+            OnError = line => harmless.Add(IsAboutOwner(line)),
+        };
         var tar =
             ToolProcess.Start([.. Tar, "--extract", "--preserve-permissions", "--verbose", "--block-number", "-C", directory], options);
-        if (tar.Wait() != 0) throw FailureOf(tar);
+        if (tar.Wait() != 0 && !harmless.SetEquals([true])) throw FailureOf(tar);
 
         // tar takes an archive that ends between two files for whole.
         if (!last.EndsWith(": ** Block of NULs **", StringComparison.Ordinal)) throw new StepException("the archive is cut off");
@@ -97,6 +103,11 @@ internal sealed class ArchiveSteps(StepContext step)
             if (buffer.AsSpan(0, count).ContainsAnyExcept((byte)0)) throw new StepException("more data follows the end of the archive");
         }
     }
+
+    /// <summary>A team's namespace lacks the large IDs of a directory service. Such a file stays the team's root's.</summary>
+    private static bool IsAboutOwner(string error) => StepContext.IsInTeamNamespace
+        && (error.Contains("Cannot change ownership", StringComparison.Ordinal)
+            || error.EndsWith("previous errors", StringComparison.Ordinal));
 
     /// <summary>An archive of several volumes has a directory for each, which is named by its container path.</summary>
     private string[] Members()

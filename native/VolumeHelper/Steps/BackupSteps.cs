@@ -46,6 +46,7 @@ internal sealed class BackupSteps(StepContext step)
     {
         var volumes = step.Volumes.Zip(_order.Paths, VolumeSurvey.Measure).ToArray();
         var tags = SnapshotTags.OfBackup(_order.Label!, step.ClusterId, step.Volumes, volumes, ExtrasFile);
+        if (StepContext.IsInTeamNamespace) tags = tags.Append(SnapshotTags.TeamOwners);
 
         // Without the draft's time, nothing tells which of its files were still being written.
         var parent = _order.SendsDraft && step.Scratch.Began is null ? null : _order.Parent;
@@ -157,8 +158,15 @@ internal sealed class BackupSteps(StepContext step)
     /// </summary>
     private static void Touch(TreeEntry entry)
     {
-        var isOwn = Environment.IsPrivilegedProcess || entry.Status.UserId == Launcher.Native.geteuid();
-        if (isOwn) entry.Parent.SetMode(entry.Name, entry.Status.Mode);
+        const int NotPermitted = 1;
+        try
+        {
+            entry.Parent.SetMode(entry.Name, entry.Status.Mode);
+        }
+        catch (IOException e) when (e.HResult == NotPermitted)
+        {
+            // The file is not the service's, so somebody else has put it there.
+        }
     }
 
     private void TakeOutput(string line)

@@ -72,6 +72,10 @@ internal sealed class RestoreStep(StepContext step)
         {
             streamed.ForEach(file => Stream(file, id, saved, restored));
             extras.Apply(restored, streamed);
+
+            // The user that wrote an older snapshot has a number of the machine, which means somebody else in the namespace.
+            if (StepContext.IsInTeamNamespace && !tags.HasTeamOwners) OwnerTransfer.Give(restored, user: 0, group: 0);
+
             Lift(restored, volume);
         }
         else if (tags.VolumeAt(index).Bytes > 0)

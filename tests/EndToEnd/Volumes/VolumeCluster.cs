@@ -82,7 +82,7 @@ public sealed class VolumeCluster : IAsyncLifetime
             ? former.Flags
             : $"--port={FreePorts.Next()} --resources='cpus:8;mem:4096;{FreePorts.ForTasks()}'";
         string[] path = ["env", $"PATH={Shared}/gates:{Environment.GetEnvironmentVariable("PATH")}"];
-        var line = $"agent --join={_token} --work_dir={host} --ip={host} --hostname={host} {flags}";
+        var line = $"agent --join={_token} --work_dir={host} --ip={host} --hostname={host} --shared_paths={Shared} {flags}";
         var program = await Mesos.StartThrough([.. wrapper, .. path], line);
         lock (_agents) _agents[host] = (program, flags);
     }

@@ -17,12 +17,18 @@ done
 
 # Redis decides by its name what to be.
 ln -s /usr/bin/redis-check-rdb bin/redis-server
-echo 'daemon:x:1:1::/tmp:/bin/sh' >> etc/passwd
+printf '%s\n' daemon:x:1:1::/tmp:/bin/sh nobody:x:65534:65534::/:/bin/sh >> etc/passwd
+printf '%s\n' daemon:x:1: nogroup:x:65534: >> etc/group
 mkdir -p static var/lib/postgresql var/log/nginx
 echo 'from the image' > static/logo
 
 cat > start-db << 'END'
 #!/bin/sh -e
+# Like the official image, this starts as root and then changes its user.
+if [ "$(id -u)" = 0 ]; then
+    busybox chown daemon /var/lib/postgresql
+    exec busybox su daemon -c 'exec /start-db'
+fi
 data=/var/lib/postgresql/data
 if [ ! -d $data ]; then
     initdb $data --username=store --pwfile=/run/secrets/password --auth=scram-sha-256 --no-locale --no-sync

@@ -37,7 +37,7 @@ internal sealed class VolumeScene : IDisposable
     public AgentOperations Operations { get; private set; } = null!;
 
     public static VolumeAttachments AttachmentsIn(string work) =>
-        new(new VolumeLinks(work), new RootUseMarks(work), NullLogger<VolumeAttachments>.Instance);
+        new(new VolumeLinks(work), new VolumeHandover(work), NullLogger<VolumeAttachments>.Instance);
 
     public static Resource Disk(int megabytes, string role = "db") => Resource.Scalar("disk", megabytes * 1000, role);
 

@@ -1,0 +1,49 @@
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.FileTrees;
+
+namespace MesosOrleans.AgentHost.Volumes;
+
+/// <summary>Gives a volume's files to the user of its next task. The marks of former users go only when that is complete.</summary>
+internal sealed class VolumeHandover(string workDirectory)
+{
+    private readonly RootUseMarks _usedByRoot = new(workDirectory);
+    private readonly TeamUseMarks _usedByTeam = new(workDirectory);
+
+    /// <summary>A null user is the agent's own.</summary>
+    public void NoteUse(string volume, UserAccount? user)
+    {
+        if (user is null ? Environment.IsPrivilegedProcess : user.UserId == 0) _usedByRoot.Add(volume);
+    }
+
+    /// <param name="volume">Its directory.</param>
+    /// <param name="user">Who gets it.</param>
+    /// <param name="hasCompany">Other tasks use the volume, so the owners that their containers have chosen must stay.</param>
+    /// <exception cref="IOException">The system refuses. A later call continues.</exception>
+    public async Task Give(string volume, UserAccount user, bool hasCompany)
+    {
+        var takesRoots = user.UserId != 0 && _usedByRoot.Contains(volume);
+        var ownRange = user.KeepsOwners ? user.Team!.FirstId : (uint?)null;
+        var formerRange = _usedByTeam.Find(volume);
+        var takenRange = formerRange == ownRange || hasCompany ? null : formerRange;
+        var takesOthers = takesRoots || takenRange is not null;
+        if (takesOthers || !user.MayKeep(volume))
+        {
+            // A walk of a large volume takes minutes.
+            if (takesOthers || OwnerTransfer.NeedsWalk(volume, user.UserId)) await Task.Run(Transfer);
+            else Transfer();
+        }
+
+        if (takesRoots) _usedByRoot.Remove(volume);
+        if (takenRange is not null) _usedByTeam.Remove(volume);
+        if (ownRange is { } first && first != formerRange) _usedByTeam.Set(volume, first);
+
+        void Transfer() => OwnerTransfer.Give(volume, user.UserId, user.GroupId, takesRoots, takenRange);
+    }
+
+    /// <summary>The volume is destroyed.</summary>
+    public void Forget(string volume)
+    {
+        _usedByRoot.Remove(volume);
+        _usedByTeam.Remove(volume);
+    }
+}

@@ -1,0 +1,253 @@
+using MesosOrleans.Tests.Support;
+using Xunit;
+using static MesosOrleans.Tests.EndToEnd.Walls.WalledCluster;
+
+namespace MesosOrleans.Tests.EndToEnd.Walls;
+
+/// <summary>The kernel keeps teams apart, and their images run as they do for root.</summary>
+public sealed class TeamWallTests : IClassFixture<WalledCluster>
+{
+    private const string InImage = $"container: {{type: MESOS, docker: {{image: '{Image}'}} }},";
+    private const string Volume = "{containerPath: data, mode: RW, persistent: {size: 256}}";
+
+    /// <summary>What a task has, how it makes it, and how to find it. The word ends in <c>-of-shop</c> only when it runs.</summary>
+    private static readonly (string Thing, string Make, string Find)[] Things =
+    [
+        ("arguments", "sh -c 'sleep 100000; true' arguments-$OF &", "cat /proc/[0-9]*/cmdline"),
+        ("variables", "MARK=variables-$OF sleep 100000 &", "cat /proc/[0-9]*/environ"),
+        ("tmp", "echo tmp-$OF > /tmp/mark", "cat /tmp/mark /proc/[0-9]*/root/tmp/mark"),
+        ("vartmp", "echo vartmp-$OF > /var/tmp/mark", "cat /var/tmp/mark"),
+        ("shm", "echo shm-$OF > /dev/shm/mark", "cat /dev/shm/mark"),
+        ("ipc", "ipcmk -M 54321 -p 666", "grep -q 54321 /proc/sysvipc/shm && echo ipc-$OF"),
+        ("sandbox", "chmod 755 .; echo sandbox-$OF > mark; pwd -P > $SHARED/sandbox", "cat $(cat $SHARED/sandbox)/mark"),
+        ("volume", "chmod 755 data/; echo volume-$OF > data/mark; (cd data; pwd -P) > $SHARED/volume", "cat $(cat $SHARED/volume)/mark"),
+    ];
+
+    private readonly WalledCluster _cluster;
+
+    public TeamWallTests(WalledCluster cluster)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "namespaces need root");
+        _cluster = cluster;
+    }
+
+    private Operator Mesos => _cluster.Mesos;
+
+    private string Prelude => $"OF=of; OF=$OF-shop; SHARED={_cluster.Shared}; ";
+
+    [Fact]
+    public async Task No_kind_of_another_teams_task_finds_what_the_own_session_finds()
+    {
+        var make = Prelude + string.Join('\n', Things.Select(thing => thing.Make)) + "\nexec sleep 100000";
+        await Mesos.Run("service run -", "ada", $$"""
+            {id: owner, cpus: 0.1, mem: 64, portDefinitions: [], {{On(A)}}, cmd: {{Quote(make)}},
+             container: {type: MESOS, volumes: [{{Volume}}]} }
+            """);
+        var searches = string.Join(';', Things.Select(thing => thing.Find));
+        var look = Prelude + $"({searches}) 2> /dev/null | grep -aoE '[a-z]+-of-sho[p]' | sort -u";
+        var all = string.Join('\n', Things.Select(thing => $"{thing.Thing}-of-shop").Order(StringComparer.Ordinal));
+        await Eventually.Holds("the owner sees all", async () => await _cluster.Exec("ada", "owner", "set +e; " + look) == all);
+        await _cluster.RestartAgent(A);
+        Assert.Equal($"team-shop\n{all}", await _cluster.Exec("ada", "owner", "set +e; id -un; " + look));
+
+        look += "; echo looked";
+        var mounted = $"container: {{type: MESOS, volumes: [{{containerPath: {_cluster.Shared}, hostPath: {_cluster.Shared}, mode: RO}}]";
+        Assert.Equal("looked", await _cluster.Job("bob", "plain", look));
+        Assert.Equal("looked", await _cluster.Job("bob", "imaged", look, $"{mounted}, docker: {{image: '{Image}'}} }},"));
+        await Mesos.Run("service run -", "bob", $$"""
+            {id: spies, scheduling: {placement: {constraints: [{fieldName: hostname, operator: IS, value: '{{A}}'}]} },
+             containers: [{name: spy, resources: {cpus: 0.1, mem: 64},
+                           exec: {command: {shell: {{Quote(look + "; exec sleep 100000")}} } } }]}
+            """);
+        await Eventually.Holds(
+            "the pod has looked", async () => (await Mesos.Try("logs spies", "bob")).Printed.Contains("looked", StringComparison.Ordinal));
+        Assert.DoesNotContain("of-shop", await Mesos.Run("logs spies", "bob"), StringComparison.Ordinal);
+        Assert.Equal("looked", await _cluster.Exec("bob", "spies", "set +e; " + look));
+        await Mesos.Run("service stop spies", "bob");
+        await Mesos.Run("service stop owner --destroy_volumes", "ada");
+    }
+
+    [Fact]
+    public async Task No_host_path_leads_behind_the_walls()
+    {
+        const string Plain = "container: {type: MESOS, volumes: [{containerPath: host, hostPath: /proc, mode: RO}]},";
+        Assert.Equal("1", await _cluster.Job("bob", "own-proc", "tr '\\0' ' ' < host/1/cmdline | grep -c -e --walls", Plain));
+
+        foreach (var (name, path) in new[] { ("proc", "/proc"), ("root", "/"), ("work", $"{Mesos.Folder}/{A}") })
+        {
+            var volume = $"{{containerPath: /host, hostPath: '{path}', mode: RO}}";
+            var fields = $"container: {{type: MESOS, docker: {{image: '{Image}'}}, volumes: [{volume}]}},";
+            var answer = await _cluster.TryJob("bob", $"mounts-{name}", "true", fields);
+            Assert.Contains("a team's task cannot mount", answer.Errors, StringComparison.Ordinal);
+        }
+
+        var fetch = await _cluster.TryJob("bob", "fetches-proc", "true", "fetch: [{uri: /proc/1/cmdline}],");
+        Assert.Contains("only root's task can fetch from /proc", fetch.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_read_only_volume_is_read_only_by_its_own_path_and_a_pod_shares_its_temporary_files()
+    {
+        await Mesos.Run("service run -", "ada", $$"""
+            id: paths
+            volumes: [{id: files, size: 16}]
+            apps:
+              - {id: writer, cpus: 0.1, mem: 32, cmd: 'cd in; pwd -P > path; exec sleep 100000', mounts: [{volume: files, path: in}]}
+              - {id: reader, cpus: 0.1, mem: 32, cmd: exec sleep 100000, mounts: [{volume: files, path: in, mode: RO}]}
+            pods:
+              - id: pair
+                containers:
+                  - {name: one, resources: {cpus: 0.1, mem: 32},
+                     exec: {command: {shell: 'echo a > /tmp/a; echo b > /dev/shm/b; exec sleep 100000'} } }
+                  - {name: two, resources: {cpus: 0.1, mem: 32},
+                     exec: {command: {shell: 'until cat /tmp/a /dev/shm/b > seen; do sleep 0.1; done; cat seen; exec sleep 100000'} } }
+            """);
+
+        const string Write = "test -s in/path; for at in in $(cat in/path); do touch $at/new 2> /dev/null && echo $at; done; echo tried";
+        Assert.Equal("tried", await _cluster.Exec("ada", "paths/reader", Write));
+        await Eventually.Holds(
+            "the files are shared", async () => (await Mesos.Try("logs paths/pair --container=two", "ada")).Printed == "a\nb");
+        await Mesos.Run("service stop paths --group --destroy_volumes", "ada");
+    }
+
+    [Fact]
+    public async Task Servers_that_start_as_root_keep_their_data_and_owners_through_an_update_a_move_and_a_restore()
+    {
+        const string Start = """
+            set -e
+            chown -R postgres:postgres /data
+            mkdir -p /run/web; echo "user alice; pid /run/web/pid; events {}
+            http { access_log /dev/stdout; client_body_temp_path /run/web/b;
+              proxy_temp_path /run/web/p; fastcgi_temp_path /run/web/f; uwsgi_temp_path /run/web/u; scgi_temp_path /run/web/s;
+              server { listen $PORT0; root /static; } }" > /run/web/conf
+            nginx -e stderr -c /run/web/conf
+            su postgres -c 'mkdir -p /data/redis; redis-server --port 0 --unixsocket /tmp/redis --dir /data/redis --daemonize yes'
+            [ -d /data/db ] || su postgres -c 'initdb /data/db --pwfile=/run/password --no-locale --no-sync'
+            exec su postgres -c "exec postgres -D /data/db -h '' -k /tmp"
+            """;
+        const string Read = """
+            su postgres -c 'psql -h /tmp -Atc "select * from orders"'; redis-cli -s /tmp/redis get order; stat -c %U /data/db/PG_VERSION
+            wget -qO- http://127.0.0.1:$PORT0/logo; stat -c %u:%g /data/redis/own
+            """;
+        const string Expected = "7\n7\npostgres\nfrom the image\n999:999";
+        await Mesos.Run("secret set key", "ada", "open sesame");
+        await Mesos.Run("service run -", "ada", Definition("one"));
+        await _cluster.Exec("ada", "store", """
+            redis-cli -s /tmp/redis set order 7; redis-cli -s /tmp/redis save; touch /data/redis/own; chown 999:999 /data/redis/own
+            su postgres -c 'psql -h /tmp -c "create table orders as select 7"'
+            """);
+
+        await Mesos.Run("service run -", "ada", Definition("two"));
+        Assert.Equal(Expected, await _cluster.Exec("ada", "store", Read));
+        var host = (string?)(await Mesos.Json("service status store", "ada"))["tasks"]![0]!["host"];
+        await Mesos.Run($"volumes move store#0 {(host == A ? B : A)}", "ada");
+        Assert.Equal(Expected, await _cluster.Exec("ada", "store", Read));
+        await Mesos.Run("volumes backup store#0", "ada");
+        await _cluster.Exec("ada", "store", "su postgres -c 'psql -h /tmp -c \"drop table orders\"'");
+        await Mesos.Run("volumes restore store#0", "ada");
+
+        Assert.Equal(Expected, await _cluster.Exec("ada", "store", Read));
+        var listed = await Mesos.Run("volumes export store#0 --stop | tar tv --numeric-owner ./db/PG_VERSION", "ada");
+        Assert.Contains(" 999/999 ", listed, StringComparison.Ordinal);
+        await Mesos.Run("service stop store --destroy_volumes", "ada");
+
+        string Definition(string version) => $$"""
+            {id: store, cpus: 0.5, mem: 512, env: {VERSION: {{version}} }, cmd: {{Quote(Start)}}, secrets: {key: {source: key} },
+             backup: {repository: '{{_cluster.Shared}}/store', passwordSecret: key, stop: true},
+             container: {type: MESOS, docker: {image: '{{Image}}'},
+               volumes: [{{Volume}}, {containerPath: /data, hostPath: data, mode: RW}, {containerPath: /run/password, secret: key}]} }
+            """;
+    }
+
+    [Fact]
+    public async Task A_volume_follows_its_service_into_the_namespace_and_out_of_it_and_an_older_backup_does_too()
+    {
+        await Mesos.Run("secret set old-key", "bob", "open sesame");
+        await Deploy("plain", "");
+        await _cluster.Exec("bob", "notes", "umask 077; mkdir -p data/sub; echo kept > data/sub/note");
+        await Mesos.Run("volumes backup notes#0", "bob");
+
+        await Deploy("alice", $"docker: {{image: '{Image}', parameters: [{{key: user, value: alice}}]}},");
+        const string Read = "cat data/sub/note; stat -c %U data/sub/note; id -un";
+        Assert.Equal("kept\nalice\nalice", await _cluster.Exec("bob", "notes", Read));
+        await Mesos.Run("volumes restore notes#0", "bob");
+        Assert.Equal("kept\nalice\nalice", await _cluster.Exec("bob", "notes", Read));
+
+        await Deploy("root", $"docker: {{image: '{Image}'}},");
+        await _cluster.Exec("bob", "notes", "chown 0 data/; chown -R 999:999 data/sub");
+        await Deploy("plain", "");
+
+        Assert.Equal("kept\nteam-ads\nteam-ads", await _cluster.Exec("bob", "notes", Read));
+        await Mesos.Run("service stop notes --destroy_volumes", "bob");
+
+        Task<string> Deploy(string version, string image) => Mesos.Run("service run -", "bob", $$"""
+            {id: notes, cpus: 0.1, mem: 64, portDefinitions: [], env: {VERSION: {{version}} }, cmd: exec sleep 100000,
+             taskKillGracePeriodSeconds: 0, backup: {repository: '{{_cluster.Shared}}/notes', passwordSecret: old-key, stop: false},
+             container: {type: {{(image == "" ? "MESOS" : "DOCKER")}}, {{image}} volumes: [{{Volume}}]} }
+            """);
+    }
+
+    [Fact]
+    public async Task Root_inside_is_the_teams_user_outside_and_gets_only_ordinary_capabilities()
+    {
+        var mounted = $"volumes: [{{containerPath: /out, hostPath: {_cluster.Shared}, mode: RW}}]";
+        await File.WriteAllTextAsync($"{_cluster.Shared}/of-root", "secret");
+        File.SetUnixFileMode($"{_cluster.Shared}/of-root", UnixFileMode.UserRead);
+        const string Script = "id -u; cat /out/of-root || echo closed; mknod /tmp/disk b 8 0 || echo no-device; "
+            + "touch /out/made; grep CapEff /proc/1/status";
+
+        var said = await _cluster.Job("ada", "inside", Script + " 2> /dev/null", With("SYS_PTRACE"));
+
+        Assert.Equal("0\nclosed\nno-device\nCapEff:\t00000000a80c25fb", said);
+        await using var owner = TestShell.Start("stat -c %u $1/made", _cluster.Shared);
+        await owner.Exit();
+        Assert.Equal($"{(await Mesos.Json("team show shop", "ada"))["firstId"]}", owner.Printed.Trim());
+        var refused = await _cluster.TryJob("ada", "beyond", "true", With("SYS_ADMIN"));
+        Assert.Contains("would reach beyond the team's user namespace", refused.Errors, StringComparison.Ordinal);
+
+        string With(string capability) =>
+            $"container: {{type: DOCKER, {mounted}, docker: {{image: '{Image}', parameters: [{{key: cap-add, value: {capability}}}]}} }},";
+    }
+
+    [Fact]
+    public async Task A_private_image_needs_the_teams_login_or_a_grant_of_the_agents()
+    {
+        await _cluster.Registry.Push("private", """ "User":"alice","Cmd":["id","-u"] """);
+        await Mesos.Run("secret set registry", "ada", $$"""{"auths":{"{{_cluster.PrivateHost}}":{"auth":"{{Login}}"} } }""");
+        const string Own = "secrets: {login: {source: registry} },";
+
+        await Run("ada", "own", ", pullConfig: {secret: login}", Own);
+        Assert.Equal("1234", await Mesos.Run("logs own", "ada"));
+        Assert.Contains("needs the team's own login", (await Run("bob", "stored", "", "")).Errors, StringComparison.Ordinal);
+        await Mesos.Refused("agent-logins", "job run -", "bob", "{id: fetches, cmd: 'true', fetch: [{uri: 'hdfs://127.0.0.1:1/file'}]}");
+
+        await Mesos.Run("privilege allow ads --privileges=agent-logins");
+        await Run("bob", "lent", "", "");
+        Assert.Equal("1234", await Mesos.Run("logs lent", "bob"));
+        await Mesos.Run("privilege revoke ads");
+
+        Task<Answer> Run(string user, string name, string login, string fields) => Mesos.Try("job run -", user, $$"""
+            {id: {{name}}, cpus: 0.1, mem: 64, {{On(A)}}, {{fields}}
+             container: {type: MESOS, docker: {image: '{{_cluster.PrivateHost}}/app:private'{{login}} } } }
+            """);
+    }
+
+    [Fact]
+    public async Task A_team_is_shown_to_its_members_alone_and_a_role_is_adopted_with_its_user()
+    {
+        await Mesos.Run("login", "eve", await Mesos.Run("user add eve --roles=lab --unix_users=daemon"));
+        await Mesos.Run("team add lab --limit='cpus:2;mem:512'");
+        await Mesos.Run("user add fay --team=lab");
+        await Mesos.Run("publish allow lab --ports=5432");
+        await File.WriteAllTextAsync($"{_cluster.Shared}/input", "fetched\n");
+
+        Assert.Equal("daemon", await Mesos.Run("execute --name=who --command='id -un'", "eve"));
+        var fetch = $"{InImage} fetch: [{{uri: '{_cluster.Shared}/input'}}],";
+        Assert.Equal("fetched", await _cluster.Job("ada", "fetcher", "cat input", fetch));
+        var shown = await Mesos.Run("team show lab", "eve");
+        Assert.Matches("(?s)Unix user: daemon.*Members: +eve, fay\nRights: +ports 5432\n.*mem +- +512", shown);
+        Assert.Equal(["lab"], (await Mesos.Json("team list", "eve")).AsArray().Select(team => (string?)team!["name"]));
+        await Mesos.Refused("does not exist", "team show shop", "eve");
+        await Mesos.Refused("first remove or update eve, fay", "team remove lab");
+    }
+}

@@ -1,0 +1,128 @@
+using System.Text.Json.Nodes;
+using MesosOrleans.Tests.Containers.Running;
+using MesosOrleans.Tests.Support;
+using Xunit;
+using Xunit.Sdk;
+
+namespace MesosOrleans.Tests.EndToEnd.Walls;
+
+/// <summary>
+/// A secure cluster with two agents and two teams, for which no machine has an account: ada is in <c>shop</c>, and bob in <c>ads</c>.
+/// The image <see cref="Image"/> has this machine's PostgreSQL, Redis and nginx.
+/// </summary>
+public sealed class WalledCluster : IAsyncLifetime
+{
+    public const string A = "127.0.0.2", B = "127.0.0.3", Image = "mesos-test/store:1";
+
+    /// <summary>alice's password is <c>secret</c>.</summary>
+    public const string Login = "YWxpY2U6c2VjcmV0";
+
+    private const string Passwords = "alice:$2b$04$WuuOMsDgKr02CB6dCRrws.G7yKBljjAI4JOswefzBO2Aah9qio/BW";
+
+    private readonly Dictionary<string, (TestProgram Program, string Line)> _agents = [];
+
+    public TestRegistry Registry { get; } = new();
+
+    /// <summary>The registry's address that asks for a login. The agents have one of their own.</summary>
+    public string PrivateHost { get; private set; } = "";
+
+    /// <summary>A folder that all tasks can write to, as a file server's would be.</summary>
+    public string Shared => $"{Mesos.Folder}/shared";
+
+    internal Operator Mesos { get; } = new();
+
+    public async ValueTask InitializeAsync()
+    {
+        if (!Environment.IsPrivilegedProcess) return;
+
+        await Task.WhenAll(MakeImage(), StartRegistry());
+        Directory.CreateDirectory(Shared).UnixFileMode = (UnixFileMode)0b1_111_111_111;
+        var token = (await Mesos.Run($"init {Operator.OnLoopback()} --work_dir=silo")).Split('=')[^1];
+        await Mesos.Start("silo --work_dir=silo");
+        await Task.WhenAll(StartAgent(A, LineOf(A)), StartAgent(B, LineOf(B)), AddTeam("shop", "ada"), AddTeam("ads", "bob"));
+
+        string LineOf(string host) => $"agent --join={token} --work_dir={host} --ip={host} --hostname={host} --port={FreePorts.Next()} "
+            + $"--resources='cpus:8;mem:4096;{FreePorts.ForTasks()}' --image_providers=docker --docker_config=logins.json "
+            + $"--isolation=filesystem/shared --shared_paths={Shared}";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Mesos.DisposeAsync();
+        await Registry.DisposeAsync();
+    }
+
+    public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
+
+    public static string On(string host) => $"constraints: [[hostname, IS, '{host}']]";
+
+    public async Task RestartAgent(string host)
+    {
+        await _agents[host].Program.Kill9();
+        await StartAgent(host, _agents[host].Line);
+    }
+
+    /// <summary>Runs a script as a job on the first agent. The fields are YAML in flow style.</summary>
+    internal Task<Answer> TryJob(string user, string name, string script, string fields = "") =>
+        Mesos.Try("job run -", user, $"{{id: {name}, cpus: 0.1, mem: 64, {On(A)}, cmd: {Quote(script)}, {fields} }}");
+
+    public async Task<string> Job(string user, string name, string script, string fields = "")
+    {
+        var answer = await TryJob(user, name, script, fields);
+        Assert.True(answer.Code == 0, $"{name}: {answer}");
+        return await Mesos.Run($"logs {name}", user);
+    }
+
+    /// <summary>Repeats a script in a service's copy until it succeeds, because the copy may still be starting.</summary>
+    public async Task<string> Exec(string user, string service, string script)
+    {
+        Answer? answer = null;
+        await Eventually.Holds($"{service} runs {script}", async () =>
+        {
+            answer = await Mesos.Try($"exec {service} -i -- sh -e", user, script);
+            return answer.Code == 0 || await HasFailed(user, service, answer);
+        });
+        return answer!.Printed.Trim();
+    }
+
+    /// <summary>Returns false, or fails the test with the cause if the service's copies end.</summary>
+    private async Task<bool> HasFailed(string user, string service, Answer answer)
+    {
+        var failure = (await Mesos.Json($"service status {service}", user))["lastTaskFailure"];
+        if (failure is null) return false;
+
+        throw new XunitException($"{answer}\n{failure}\n{await Mesos.Try($"logs {service} --stderr --previous", user)}");
+    }
+
+    private async Task AddTeam(string team, string member)
+    {
+        await Mesos.Run($"team add {team}");
+        await Mesos.Run("login", member, await Mesos.Run($"user add {member} --team={team}"));
+    }
+
+    private async Task StartAgent(string host, string line)
+    {
+        var program = await Mesos.StartThrough(["env", $"CONTAINERIZER_IMAGES={Mesos.Folder}/images"], line);
+        lock (_agents) _agents[host] = (program, line);
+    }
+
+    private async Task StartRegistry()
+    {
+        await Registry.InitializeAsync();
+        PrivateHost = await Registry.Serve($$"""auth: { htpasswd: { realm: test, path: "{{Mesos.Write("passwords", Passwords)}}" } }""");
+        Mesos.Write("logins.json", $$"""{"auths":{"{{PrivateHost}}":{"auth":"{{Login}}"} } }""");
+    }
+
+    private async Task MakeImage()
+    {
+        var root = $"{Mesos.Folder}/images/{Image}";
+        RootFilesystem.Make(root);
+        const string Script = """
+            set -e; cd "$1"; sh "$2/tests/EndToEnd/Services/Compose/make-image.sh"
+            for applet in $(bin/busybox --list); do [ -e bin/$applet ] || ln -s busybox bin/$applet; done
+            echo 'postgres:x:999:999::/tmp:/bin/sh' >> etc/passwd; echo 'postgres:x:999:' >> etc/group
+            """;
+        await using var shell = TestShell.Start(Script, root, Repository.Root);
+        Assert.True(await shell.Exit() == 0, shell.Output);
+    }
+}
