@@ -93,7 +93,7 @@ public sealed class FetcherFileTests : FetchScene
         var failure = await Assert.ThrowsAsync<FetchException>(() => Fetch(null, Nobody, $"{Folder}/public", $"{Folder}/secret"));
 
         Assert.Contains("the user 'nobody' cannot read it", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("Permission denied", Errors, StringComparison.Ordinal);
+        Assert.Contains("cannot read it: permission denied", Errors, StringComparison.Ordinal);
         Assert.Equal("all's", await File.ReadAllTextAsync($"{Sandbox}/public", Cancel));
         Assert.False(File.Exists($"{Sandbox}/secret"));
     }

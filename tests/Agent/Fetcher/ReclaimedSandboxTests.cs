@@ -10,11 +10,10 @@ public sealed class ReclaimedSandboxTests : FetchScene
     {
         var settings = new FetchSettings { Environment = new FetchSettings().Environment.Add("CLOUD_KEY", "1") };
 
-        await Fetch(settings, Nobody, "/proc/self/environ");
+        var refusal = await Assert.ThrowsAsync<FetchException>(() => Fetch(settings, Nobody, "/proc/self/environ"));
 
-        var seen = await File.ReadAllTextAsync($"{Sandbox}/environ", Cancel);
-        Assert.Contains("PATH=", seen, StringComparison.Ordinal);
-        Assert.DoesNotContain("CLOUD_KEY", seen, StringComparison.Ordinal);
+        Assert.Contains("only root's task can fetch from /proc", refusal.Message, StringComparison.Ordinal);
+        Assert.False(File.Exists($"{Sandbox}/environ"));
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class InstalledRebootTests(InstalledCluster cluster)
         await machine.Reboot(whileOff: () => Eventually.Holds("the silo has heard how the copy ended", async () =>
             (await cluster.First.Try("mesos tasks --all | grep 'reboot_command.*TASK_FINISHED'")).Code == 0));
 
-        Assert.Equal(["saved command systemd", "saved image", "saved pod"], await Printed(machine, "saved"));
+        Assert.Equal(["saved command mesos-launcher", "saved image", "saved pod"], await Printed(machine, "saved"));
         await Eventually.Holds("all run again", async () => (await Printed(machine, "ready")).Length == 6);
         await machine.Run("find /var/lib/mesos/agent/slaves -type d -path '*reboot*/runs/*' -prune -exec touch {}/hurry ';'");
         await cluster.Run("mesos service stop --group reboot", Bob);

@@ -183,22 +183,23 @@ public sealed class EveryKindTests : IClassFixture<TeamShop>
     [Fact]
     public async Task A_corrected_file_replaces_its_failing_deployment_at_a_terminal_and_in_order()
     {
+        var order = Mesos.Write("shared/order", "");
         var file = $$"""
             id: fix
             apps:
-              - {id: web, cpus: 0.1, cmd: "echo web >> {{Mesos.Folder}}/order; exec sleep 999", dependencies: [db]}
+              - {id: web, cpus: 0.1, cmd: "echo web >> {{order}}; exec sleep 999", dependencies: [db]}
               - {id: db, cpus: 0.1, cmd: "exit 1"}
             """;
-        System.IO.File.SetUnixFileMode(Mesos.Write("order", ""), (UnixFileMode)0b110_110_110);
+        System.IO.File.SetUnixFileMode(order, (UnixFileMode)0b110_110_110);
         await _shop.Ada("deploy --no-wait -", file);
         await _shop.Says("status", "fix/db keeps crashing");
-        Mesos.Write("fix.yaml", file.Replace("exit 1", $"echo db >> {Mesos.Folder}/order; exec sleep 999", StringComparison.Ordinal));
+        Mesos.Write("fix.yaml", file.Replace("exit 1", $"echo db >> {order}; exec sleep 999", StringComparison.Ordinal));
         await Mesos.Refused("--force", "deploy fix.yaml", "ada");
 
         var corrected = await _shop.OnTerminal("deploy fix.yaml");
 
         Assert.True(corrected.Code == 0, corrected.Printed);
-        Assert.Equal("db\nweb\n", await System.IO.File.ReadAllTextAsync($"{Mesos.Folder}/order"));
+        Assert.Equal("db\nweb\n", await System.IO.File.ReadAllTextAsync(order));
         var table = Regex.Replace((await _shop.OnTerminal("service versions fix/db")).Printed, @"\e(\[[?\d;]*\w|[=>])", "");
         Assert.Matches("(?s)NOTE +current; new cmd.*NOTE +cancelled", table);
         await _shop.Ada("service stop --group fix");

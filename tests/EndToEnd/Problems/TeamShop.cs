@@ -20,7 +20,9 @@ public sealed class TeamShop : IAsyncLifetime
         var init = await Mesos.Try($"init {Operator.OnLoopback()} --work_dir=silo --no-agents_enforce_limits");
         Assert.Matches(@"web UI will be at https://127.0.0.1:\d+/ui.*\n.*/login/credential", init.Errors);
         await Mesos.Start("silo --work_dir=silo --max_completed_tasks_per_framework=3");
+        var shared = Directory.CreateDirectory($"{Mesos.Folder}/shared").FullName;
         await Mesos.Start($"agent --join={init.Printed.Split('=')[^1]} --work_dir=agent --ip={AgentIp} --hostname={AgentIp} "
+            + $"--shared_paths={shared} "
             + $"--resources='cpus:8;mem:4096;{FreePorts.ForTasks()}' "
             + $"--port={FreePorts.Next()} --container_log_size=4KB --max_completed_executors_per_framework=1");
         await Mesos.Run("login", "ada", await Mesos.Run("user add ada --roles=shop --unix_users=daemon"));
