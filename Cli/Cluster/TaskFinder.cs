@@ -84,7 +84,8 @@ internal static class TaskFinder
         var known = works.Select(work => work.Key).OfType<string>().ToList();
         known = framework is null || known.Count > 0 ? [.. known.Union(state.WorkNames)] : known;
         var others = works[null].Where(one => one.Task.Name == text);
-        return (known.Contains(name) ? [name] : known.FindAll(one => one.EndsWith("/" + text, StringComparison.Ordinal))) switch
+        var whole = known.Contains(name) ? name : InOnlyGroup(known, name);
+        return (known.Contains(whole) ? [whole] : known.FindAll(one => one.EndsWith("/" + text, StringComparison.Ordinal))) switch
         {
             [] => Some(all.Where(one => one.Task.Name == text)),
             [var work] when !works[work].Any() => throw CliException.Refusal(
@@ -112,9 +113,18 @@ internal static class TaskFinder
         var all = All(state, null).Where(PodTasks.StandsAlone).ToList();
         if (all.Exists(one => one.Task.Id == name || one.Task.Name == name)) return [];
 
-        var prefix = name.Trim('/') + "/";
-        return all.FindAll(one => WorkNames.Of(one)?.StartsWith(prefix, StringComparison.Ordinal) == true);
+        var whole = InOnlyGroup([.. all.Select(WorkNames.Of).OfType<string>()], name.Trim('/'));
+        return Below(name.Trim('/')) is [_, ..] found ? found : Below(whole);
+
+        List<FoundTask> Below(string group) =>
+            all.FindAll(one => WorkNames.Of(one)?.StartsWith(group + "/", StringComparison.Ordinal) == true);
     }
+
+    /// <summary>A member sees only its team's group, and leaves that out of a name.</summary>
+    private static string InOnlyGroup(List<string> works, string name) =>
+        works.Where(work => work.Contains('/', StringComparison.Ordinal)).Select(work => work.Split('/')[0]).Distinct().ToList() is [var group]
+            ? $"{group}/{name}"
+            : name;
 
     private static List<FoundTask>? ByNumber(StateDocument state, string text, string? framework) =>
         text.Contains('#') && OfWork(state, text, framework) is [.., var last] all ? Some(all.Where(one => one.IsLive)) ?? [last] : null;

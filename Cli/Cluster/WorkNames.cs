@@ -27,6 +27,18 @@ internal static class WorkNames
         return state;
     }
 
+    /// <summary>A member's names are resolved in its team's group. A copy's number, as in <c>db#0</c>, stays.</summary>
+    public static async Task<string> Qualify(MasterHttp master, string name, CancellationToken cancel)
+    {
+        var work = name.Split('#')[0];
+        if (master.Credential is null || !work.Trim('/').Split('/', '.').All(part => part is [_, ..] && part.All(IsOfName))) return name;
+
+        var id = (await master.Get($"v2/names/{work.Trim('/')}", cancel)).Read<NameAnswer>().Id[1..];
+        return id == work.Trim('/') ? name : id + name[work.Length..];
+
+        static bool IsOfName(char letter) => char.IsAsciiLetterOrDigit(letter) || letter == '-';
+    }
+
     /// <summary>Lists the <c>services</c> or the <c>jobs</c>.</summary>
     public static async Task<IEnumerable<(string Id, string? Cmd)>> List(MasterHttp master, string kind, CancellationToken cancel)
     {

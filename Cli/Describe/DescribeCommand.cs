@@ -36,10 +36,11 @@ internal static class DescribeCommand
 
         using var interrupt = new Interrupt();
         using var client = new MasterHttp(values);
-        var reader = new DescriptionReader(client, name, interrupt.Token);
+        var work = kind is "task" or "agent" ? name : await WorkNames.Qualify(client, name, interrupt.Token);
+        var reader = new DescriptionReader(client, name, interrupt.Token) { Work = work };
         var found = kind switch
         {
-            "service" => await reader.OfService(name) ?? await reader.OfServiceInGroup() ?? await reader.OfGroup()
+            "service" => await reader.OfService(work) ?? await reader.OfServiceInGroup() ?? await reader.OfGroup()
                 ?? throw Missing("'mesos service list' lists them"),
             "job" => await reader.OfJob() ?? throw Missing("'mesos job list' lists them"),
             "task" => await reader.OfTask() ?? throw Missing("'mesos tasks --all' lists them"),

@@ -34,8 +34,11 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
     private readonly DateTimeOffset _now = TimeProvider.System.GetUtcNow();
     private JsonElement? _state;
 
+    /// <summary>What the name means as that of a service, a job or a group.</summary>
+    public required string Work { get; init; }
+
     /// <summary>Whole names come before parts of IDs, because the ID of a service's task contains the service's name.</summary>
-    public async Task<Description?> OfAnything() => await Task.WhenAll(OfService(name), OfJob()) switch
+    public async Task<Description?> OfAnything() => await Task.WhenAll(OfService(Work), OfJob()) switch
     {
         [not null, not null] => throw CliException.Refusal(
             RefusalCodes.Invalid, $"'{name}' is both a service and a job; write 'service {name}' or 'job {name}'"),
@@ -58,7 +61,7 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
 
     public async Task<Description?> OfGroup()
     {
-        if (await WorkGroup.Find(name, route => master.Get($"v2/{route}", cancel)) is not { } group) return null;
+        if (await WorkGroup.Find(Work, route => master.Get($"v2/{route}", cancel)) is not { } group) return null;
 
         var problems = (await master.Get("master/problems", cancel)).Read<ProblemList>().Problems;
         var own = Array.FindAll(problems, one => one.IsIn("/" + group.Name));
@@ -67,8 +70,8 @@ internal sealed class DescriptionReader(MasterHttp master, string name, Cancella
 
     public async Task<Description?> OfJob()
     {
-        if (await WaitQuery.ForJob(name).Ask(master, cancel) is not { } why) return null;
-        var job = await master.Get($"v2/jobs/{name}", cancel);
+        if (await WaitQuery.ForJob(Work).Ask(master, cancel) is not { } why) return null;
+        var job = await master.Get($"v2/jobs/{Work}", cancel);
         return await WithProblems(new("job", job.Json(), JobText.Status(job.Read<JobAnswer>()), why));
     }
 

@@ -44,6 +44,6 @@ internal static class GroupCommands
             throw CliException.Refusal(RefusalCodes.NotFound, $"'{name}' is a {other}; 'mesos {other} --help' lists its commands");
         }
 
-        return await WorkGroup.Find(name, session.Get);
+        return await WorkGroup.Find(session.Work, session.Get);
     }
 }

@@ -45,8 +45,11 @@ internal sealed class ServiceSession : IDisposable
     /// <summary>Ends at an interrupt, or after <see cref="Timeout"/>.</summary>
     public CancellationToken Cancel => _cancel.Token;
 
-    /// <summary>The first argument, escaped for a route.</summary>
-    public string Name => RouteOf(Values.Positional[0]);
+    /// <summary>The first argument. If it names a member's work, this is the full name.</summary>
+    public string Work { get => field ?? Values.Positional[0]; private set; }
+
+    /// <summary><see cref="Work"/>, escaped for a route.</summary>
+    public string Name => RouteOf(Work);
 
     /// <summary>Declares a subcommand. Its <paramref name="usage"/> is its name and arguments, with optional ones in brackets.</summary>
     public static Command Command(
@@ -55,7 +58,14 @@ internal sealed class ServiceSession : IDisposable
         var words = usage.Split(' ');
         var arguments = words.Length > 1 ? string.Join(' ', words[1..]) : null;
         var takes = arguments switch { null => ArgumentKind.Nothing, "[FILE]" => ArgumentKind.Files, _ => names };
-        return new(words[0], summary, args => Run(group, Flags(), args, run), Flags, takes);
+        var namesWork = group is "service" or "job" or "volumes" && words is [_, "NAME" or "COPY" or "SERVICE", ..];
+        return new(words[0], summary, args => Run(group, Flags(), args, namesWork ? RunQualified : run), Flags, takes);
+
+        async Task RunQualified(ServiceSession session)
+        {
+            session.Work = await WorkNames.Qualify(session.Master, session.Work, session.Cancel);
+            await run(session);
+        }
 
         FlagSet Flags() => new FlagSet($"mesos {group} {words[0]}", summary,
             [ClusterFlags.Master, .. ClusterFlags.Access, ClusterFlags.Json, .. own], arguments).WithRule(Validate);

@@ -23,7 +23,7 @@ internal static class ArchiveCommands
 
     public static async Task Export(ServiceSession session)
     {
-        var copy = CopyName.ParseWhole(session.Values.Positional[0]);
+        var copy = CopyName.ParseWhole(session.Work);
         if (!Console.IsOutputRedirected) throw new CliException("the archive goes to standard output: add '> FILE'", ExitCodes.BadUsage);
         if (session.Values.Get(Cluster.ClusterFlags.Json)) throw new CliException("an export prints no JSON", ExitCodes.BadUsage);
 
@@ -42,7 +42,7 @@ internal static class ArchiveCommands
 
     public static async Task Import(ServiceSession session)
     {
-        var copy = CopyName.ParseWhole(session.Values.Positional[0]);
+        var copy = CopyName.ParseWhole(session.Work);
         if (!Console.IsInputRedirected) throw new CliException("the archive comes from standard input: add '< FILE'", ExitCodes.BadUsage);
 
         var head = new byte[HeaderBytes];

@@ -16,7 +16,7 @@ internal static class BackupsCommand
 
     public static async Task Run(ServiceSession session)
     {
-        var copy = CopyName.Parse(session.Values.Positional[0]);
+        var copy = CopyName.Parse(session.Work);
         var isOfOther = session.Values.IsGiven(From);
         var record = isOfOther ? new([], []) : await session.Read<BackupList>($"volume-backups/{ServiceSession.RouteOf(copy.Service)}");
         var readsRepository = isOfOther || session.Values.Get(Refresh);
@@ -54,7 +54,7 @@ internal static class BackupsCommand
         List<BackupAnswer> all = [];
         foreach (var copy in copies)
         {
-            var answer = await session.Send(HttpMethod.Post, copy.RouteOf("list"), new JsonObject { ["from"] = FromOf(session) });
+            var answer = await session.Send(HttpMethod.Post, copy.RouteOf("list"), new JsonObject { ["from"] = await FromOf(session) });
             var ended = await new OperationWatch(session, answer.Read<VolumeOperationAnswer>()).Success();
             all.AddRange(ended.Backups ?? []);
         }

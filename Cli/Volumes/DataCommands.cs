@@ -64,7 +64,9 @@ internal static class DataCommands
 
     public static string TimeOf(DateTimeOffset? time) => time is { } at ? $"{at.UtcDateTime:u}" : "-";
 
-    public static string? FromOf(ServiceSession session) => session.Values.Get(From) is { } text ? $"{CopyName.ParseWhole(text)}" : null;
+    public static async Task<string?> FromOf(ServiceSession session) => session.Values.Get(From) is { } text
+        ? await Cluster.WorkNames.Qualify(session.Master, $"{CopyName.ParseWhole(text)}", session.Cancel)
+        : null;
 
     private static Command Verb(string usage, string summary, Func<ServiceSession, Task> run, params Flag[] flags) =>
         ServiceSession.Command("volumes", usage, summary, run, ArgumentKind.Services, flags);
@@ -80,11 +82,11 @@ internal static class DataCommands
 
     private static async Task Restore(ServiceSession session) => await Start(
         session, "restore",
-        new() { ["agentId"] = await FindAgent(session), ["from"] = FromOf(session), ["backup"] = session.Values.Get(Backup) });
+        new() { ["agentId"] = await FindAgent(session), ["from"] = await FromOf(session), ["backup"] = session.Values.Get(Backup) });
 
     private static async Task Start(ServiceSession session, string kind, JsonObject body)
     {
-        var copy = CopyName.ParseWhole(session.Values.Positional[0]);
+        var copy = CopyName.ParseWhole(session.Work);
         var answer = await session.Send(HttpMethod.Post, copy.RouteOf(kind), body);
         var started = answer.Read<VolumeOperationAnswer>();
         if (!session.Values.Get(ServiceSession.Wait))

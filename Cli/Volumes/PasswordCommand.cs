@@ -28,7 +28,7 @@ internal sealed class PasswordCommand(ServiceSession session, SecretAnswer secre
 
     public static async Task Run(ServiceSession session)
     {
-        var secret = await FindSecret(session, CopyName.Parse(session.Values.Positional[0]).Service);
+        var secret = await FindSecret(session, CopyName.Parse(session.Work).Service);
         var command = new PasswordCommand(session, secret);
         if (session.Values.Get(Abandon)) await command.GiveUp();
         else await command.Change(new(HiddenInput.Read("New password", MaxPasswordBytes)));

@@ -19,6 +19,10 @@ internal interface IServicesGrain : IGrainWithIntegerKey
     [Alias("ReadPage")]
     Task<ServicesView> ReadPage(string after);
 
+    /// <summary>The first parts of the IDs of a team's services and jobs that lie outside its group, if the principal sees them.</summary>
+    [Alias("ReadOuterNames")]
+    Task<ImmutableArray<string>> ReadOuterNames(string? principal, string team);
+
     /// <summary>The last 50 versions, newest first. An unknown service has none.</summary>
     [Alias("Versions")]
     Task<ImmutableArray<ServiceDefinition>> Versions(string serviceId);

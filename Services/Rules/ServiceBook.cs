@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using MesosOrleans.Protocol;
+using MesosOrleans.Services.Definitions;
 using MesosOrleans.Services.Jobs;
 using MesosOrleans.Slaves;
 
@@ -16,6 +18,7 @@ internal sealed class ServiceBook : IWorkload
     private const int StopsMax = 4000;
 
     private readonly ServiceTable _table;
+    private readonly IServiceAccess _access;
     private readonly AgentDirectory _agents;
     private readonly VolumeReleases _releases;
     private readonly CopyRules _copies;
@@ -34,7 +37,7 @@ internal sealed class ServiceBook : IWorkload
     /// <param name="jobs">Deployments store jobs and start their runs.</param>
     public ServiceBook(SchedulerState state, JobBook jobs)
     {
-        var access = state.Access;
+        var access = _access = state.Access;
         _table = state.Services;
         _agents = state.Agents;
         _recovery = state.Recovery;
@@ -125,6 +128,16 @@ internal sealed class ServiceBook : IWorkload
     }
 
     public void FindVolumes(SlaveView agent) => _orphans.Found(agent.Info, agent.Session, agent.Total);
+
+    /// <summary>See <see cref="TeamNames"/>.</summary>
+    public ImmutableArray<string> OuterNames(string? principal, string team)
+    {
+        var services = _table.Services.Values.Select(service => (service.Id, service.Definition.Task));
+        var jobs = _table.Jobs.All.Select(job => (job.Definition.Id, job.Definition.Task));
+        var outside = services.Concat(jobs).Where(work => work.Task.Role.StartsWith(team, StringComparison.Ordinal))
+            .Select(work => (Name: TeamNames.FirstPartOf(work.Id), work.Task)).Where(work => work.Name != team);
+        return [.. outside.Where(work => _access.Shows(principal, work.Task)).Select(work => work.Name).Distinct()];
+    }
 
     public void ReplanAll() => _replansAll = true;
 

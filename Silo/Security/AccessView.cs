@@ -43,6 +43,13 @@ internal sealed class AccessView
 
     public SealingKey Key { get; }
 
+    /// <summary>An adopted role may have a name that no group can have.</summary>
+    public StoredTeam? TeamWithGroup(string name) => MesosOrleans.Services.Definitions.ServiceIds.IsDnsLabel(name) ? TeamRules.Find(State, name) : null;
+
+    public string? GroupOf(string? principal) =>
+        _records.GetValueOrDefault(principal ?? "") is { Kind: StoredUser.Member, Roles: [var role] } user
+        && TeamWithGroup(role)?.Includes(user.Roles, user.UnixUsers) == true ? role : null;
+
     /// <summary>The key under which the registry keeps the access records.</summary>
     public string RecordKey { get; }
 

@@ -7,7 +7,8 @@ using MesosOrleans.Services.Definitions;
 namespace MesosOrleans.Silo.Services;
 
 /// <summary>Lets a principal change a service or job only if a framework of that principal could launch its tasks.</summary>
-internal sealed class ServiceAccess(AuthenticationSettings authentication, AuthorizationService acls, MasterSettings settings)
+internal sealed class ServiceAccess(
+    AuthenticationSettings authentication, AuthorizationService acls, MasterSettings settings, Security.SiloIdentity? identity = null)
     : IServiceAccess
 {
     /// <summary>The user of a stored definition that names none. See <see cref="UnnamedUsers"/> for a new one.</summary>
@@ -43,6 +44,18 @@ internal sealed class ServiceAccess(AuthenticationSettings authentication, Autho
         !settings.RootSubmissions && OwnersOf(task).Any(owner => owner.User == FrameworkValidation.Root)
         ? "Not authorized to launch as user 'root', because --root_submissions is off: set 'user'"
         : ValidateRole(task.Role);
+
+    /// <summary>The group in which a member's names are resolved. Null for everybody who is not in exactly one team.</summary>
+    public string? GroupOf(string? principal) => identity?.View.GroupOf(principal);
+
+    public string? NameRefusal(string? principal, string id)
+    {
+        if (identity?.View.TeamWithGroup(TeamNames.FirstPartOf(id)) is not { } team) return null;
+        if (ServiceIds.Parent(id) == ServiceIds.Root) return $"{id} is the group of a team: choose another name.";
+
+        var isOfTeam = Owns(principal, new() { User = team.UnixUser, Role = team.Name });
+        return isOfTeam ? null : $"/{team.Name} is the group of another team: choose a name outside it.";
+    }
 
     public string? ValidateRole(string role) => FrameworkValidation.JudgeRole(role, settings);
 

@@ -92,6 +92,9 @@ internal sealed class ServicesGrain(
 
     public async Task<ImmutableArray<Job>> ReadJobsPage(string after) => _pages.After(after, await FindJobs(null));
 
+    public Task<ImmutableArray<string>> ReadOuterNames(string? principal, string team) =>
+        Read(machine => machine.Services.OuterNames(principal, team));
+
     public Task<ImmutableArray<ExpiredJob>> ReadExpiredJobs(string? id) => Read(machine => machine.Jobs.Expired.Read(id));
 
     public Task<JobResult> ChangeJob(JobChange change) =>

@@ -17,7 +17,7 @@ namespace MesosOrleans.Api;
 [JsonSerializable(typeof(ErrorAnswer)), JsonSerializable(typeof(TaskStateAnswer))]
 [JsonSerializable(typeof(JoinRequest)), JsonSerializable(typeof(JoinAnswer)), JsonSerializable(typeof(MessageAnswer))]
 [JsonSerializable(typeof(TokenRequest)), JsonSerializable(typeof(TokenAnswer[])), JsonSerializable(typeof(NodeAnswer[]))]
-[JsonSerializable(typeof(TeamRequest)), JsonSerializable(typeof(TeamAnswer[]))]
+[JsonSerializable(typeof(TeamRequest)), JsonSerializable(typeof(TeamAnswer[])), JsonSerializable(typeof(NameAnswer))]
 [JsonSerializable(typeof(UserRequest)), JsonSerializable(typeof(UserAnswer[])), JsonSerializable(typeof(AuthorityAnswer[]))]
 [JsonSerializable(typeof(SecretBatch))]
 [JsonSerializable(typeof(SecretRequest)), JsonSerializable(typeof(SecretAnswer[])), JsonSerializable(typeof(ClientCertificate))]

@@ -42,3 +42,6 @@ internal sealed record TeamAnswer(string Name, string UnixUser, uint FirstId)
     /// <summary>The resources that it uses, or that its quota names.</summary>
     public IEnumerable<string> ResourceNames() => Consumed.Keys.Union(Guarantees.Keys).Union(Limits.Keys).Order(StringComparer.Ordinal);
 }
+
+/// <param name="Id">With a slash at its start.</param>
+internal sealed record NameAnswer(string Id);

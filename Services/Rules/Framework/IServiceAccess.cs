@@ -21,6 +21,9 @@ internal interface IServiceAccess
     /// <summary>Whether the principal may run such tasks. Null stands for an unknown owner, so it asks about all work.</summary>
     bool Owns(string? principal, TaskTemplate? task) => Refusal(principal, task ?? new(), hasVolumes: false) is null;
 
+    /// <summary>Why the principal may not give new work this absolute ID, or null.</summary>
+    string? NameRefusal(string? principal, string id) => null;
+
     /// <summary>Whether the principal may see such work.</summary>
     bool Shows(string? principal, TaskTemplate task) => true;
 }

@@ -25,7 +25,7 @@ internal class ApiRequest(HttpContext http)
     public bool IsChange => Method != HttpMethods.Get;
 
     /// <summary>The path after <c>/v2/RESOURCE</c>.</summary>
-    public string[] Parts { get; } = http.Request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries)[2..];
+    public string[] Parts { get; protected set; } = http.Request.Path.Value!.Split('/', StringSplitOptions.RemoveEmptyEntries)[2..];
 
     /// <summary>A command of several changes asks first whether each would be refused. Nothing is stored then.</summary>
     public bool IsCheckOnly => Flag("checkOnly");

@@ -1,3 +1,4 @@
+using MesosOrleans.Api;
 using MesosOrleans.Services;
 using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Security.Http;
@@ -59,6 +60,11 @@ internal static class MarathonEndpoints
         app.MapV2(
             "claims", ResourceRights.OwnWork,
             "Who holds each external volume: GET, and DELETE with name=PLUGIN/VOLUME and agent_id=ID.", ClaimRoutes.Answer);
+        app.MapWork(
+            "names", "GET /NAME has the full ID that the caller means by a name.",
+            request => Task.FromResult(request.IsChange
+                ? throw request.NoRoute()
+                : ApiRequest.Json(new NameAnswer(MesosOrleans.Services.Definitions.ServiceIds.Join(request.Parts)))));
         app.MapWork("events", "Marathon's server-sent events. event_type=TYPE filters them.", request => new EventRoute(request).Answer());
         app.MapWork("info", "Describes the service scheduler as Marathon does.", InfoRoutes.Info);
         app.MapWork("leader", "The address of the leading silo.", InfoRoutes.Leader);
@@ -71,5 +77,6 @@ internal static class MarathonEndpoints
     }
 
     private static void MapWork(this WebApplication app, string resource, string help, Func<MarathonRequest, Task<IResult>> handler) =>
-        app.MapV2(resource, ResourceRights.OwnWork, help, request => handler(new(request.Http)));
+        app.MapV2(resource, ResourceRights.OwnWork, help, async request =>
+            await handler(await MarathonRequest.InScope(request.Http, resource)));
 }

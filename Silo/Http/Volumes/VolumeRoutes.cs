@@ -121,7 +121,7 @@ internal sealed class VolumeRoutes(MarathonRequest request)
 
     private async Task<VolumeOperationList> List(string? name)
     {
-        var id = name is null ? null : (await Service(ServiceIds.Root + name.Trim('/'))).Id;
+        var id = name is null ? null : (await Service(await request.Qualify(ServiceIds.Root + name.Trim('/')))).Id;
         var all = await _scheduler.Ask(_ => _volumes.ReadOperations(id));
         return new([.. all.Where(one => _access.Shows(request.Principal, one.Owner)).Select(VolumeAnswers.Of)]);
     }

@@ -6,6 +6,7 @@ using MesosOrleans.Operators;
 using MesosOrleans.Quota;
 using MesosOrleans.Security;
 using MesosOrleans.Services;
+using MesosOrleans.Services.Definitions;
 using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Services;
 
@@ -47,7 +48,11 @@ internal sealed class TeamRoutes(
             throw new ApiException(422, $"'{name}' is not a top-level role: remove the slash");
 
         UserRoutes.Validate(new(name, StoredUser.Member, "", [name], [wanted.UnixUser ?? TeamRules.UserPrefix + name]), access);
-        TeamRules.Add((await store.Refresh()).State, name, wanted.UnixUser, request.Now).OrThrow();
+        var before = await store.Refresh();
+        if (!ServiceIds.IsDnsLabel(name) && !before.Users.Any(user => user.Roles.Contains(name)))
+            throw new ApiException(422, $"'{name}' cannot name the team's group: use a-z, 0-9 and '-'");
+
+        TeamRules.Add(before.State, name, wanted.UnixUser, request.Now).OrThrow();
         if ((wanted.Guarantees ?? wanted.Limits) is not null) await SetQuota(wanted);
 
         var view = await store.Change(state => TeamRules.Add(state, name, wanted.UnixUser, request.Now).OrThrow());
