@@ -23,6 +23,7 @@ using MesosOrleans.AgentHost.Networks;
 using MesosOrleans.AgentHost.Routes;
 using MesosOrleans.AgentHost.Sandboxes;
 using MesosOrleans.AgentHost.Secrets;
+using MesosOrleans.AgentHost.Teams;
 using MesosOrleans.AgentHost.Telemetry;
 using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.AgentHost.Volumes.Helpers;
@@ -139,6 +140,7 @@ internal static class AgentHosting
             .AddFetcher(flags, workDirectory)
             .AddSingleton<IHealthChecker, HealthCheckService>()
             .AddSandboxCollector(flags, workDirectory)
+            .AddTeamLimits(flags, workDirectory, identity.Info.Resources, port)
             .AddVolumes(workDirectory, identity.Info.Resources)
             .AddContainerizers(flags, workDirectory, gpus).AddGpus(gpus, workDirectory)
             .AddSingleton(new ExecutorSocketStore(workDirectory))

@@ -59,6 +59,14 @@ internal sealed record ContainerSpec
     /// <summary>Set if <see cref="User"/> is a team's.</summary>
     public TeamIdentity? Team { get; init; }
 
+    /// <summary>What the masters allow its team. Null if they have not seen this container.</summary>
+    public TeamTerms? Terms { get; init; }
+
+    /// <summary>Set once the agent has given it a place in its team's cgroup.</summary>
+    public Teams.TeamCgroup? TeamCgroup { get; init; }
+
+    public Teams.TeamMark? TeamMark { get; init; }
+
     /// <summary>Whether it, or what it starts, runs in its team's user namespace.</summary>
     public bool KeepsOwners { get; init; }
 

@@ -73,6 +73,6 @@ internal static class ContainerizerHosting
 
         return services.AddSingleton<IContainerizer>(given => new ContainerizerSetClient(
             plan, given.GetService<MesosContainerizerClient>(), given.GetService<ExternalContainerizerClient>(),
-            given.GetRequiredService<TimeProvider>()));
+            given.GetRequiredService<TimeProvider>(), given.GetService<Teams.TeamLimits>()));
     }
 }

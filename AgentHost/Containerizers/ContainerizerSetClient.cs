@@ -8,9 +8,10 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="mesos">Null if it is not among them.</param>
 /// <param name="external">Null if it is not among them.</param>
 /// <param name="time">Limits the turns.</param>
+/// <param name="teams">Null if the agent enforces no limits.</param>
 internal sealed class ContainerizerSetClient(
-    ContainerizerPlan plan, MesosContainerizerClient? mesos, ExternalContainerizerClient? external, TimeProvider time)
-    : IContainerizer, IDisposable
+    ContainerizerPlan plan, MesosContainerizerClient? mesos, ExternalContainerizerClient? external, TimeProvider time,
+    Teams.TeamLimits? teams = null) : IContainerizer, IDisposable
 {
     /// <summary>So many of <c>mesos</c> may be on their way to a process at a time: more would only take each other's processors.</summary>
     private const int MesosAtATime = 16;
@@ -32,10 +33,13 @@ internal sealed class ContainerizerSetClient(
             if (invalid is not null) throw new ContainerizerException(invalid);
         }
 
+        if (spec.RunDirectory is { } run) spec.TeamMark?.Write(run);
         switch (plan.Choose(spec.CommandContainer, spec.Container, out var refusal))
         {
             case ContainerizerPlan.External:
-                return await external!.Launch(spec, cancel);
+                var started = await external!.Launch(spec, cancel);
+                teams?.Count(spec.Id);
+                return started;
             case ContainerizerPlan.Mesos:
                 await _mesos.WaitAsync(cancel);
                 var launch = mesos!.Launch(spec, cancel);
@@ -50,6 +54,7 @@ internal sealed class ContainerizerSetClient(
     public async Task<IReadOnlyDictionary<ContainerId, IContainer>> Recover(IReadOnlyCollection<ContainerSpec> known, CancellationToken cancel)
     {
         var found = new Dictionary<ContainerId, IContainer>();
+        if (teams is not null) known = [.. known.Select(teams.Adopt)];
         var (theirs, ours) = (known.Where(ExternalContainerizerClient.IsOurs).ToArray(), known.Where(spec => !ExternalContainerizerClient.IsOurs(spec)).ToArray());
         if (theirs.Length > 0 && external is null)
         {

@@ -32,7 +32,7 @@ internal sealed class MesosContainerizerClient(
         LaunchedTask? task = null;
         try
         {
-            foreach (var isolator in isolators.Of(spec)) isolations.Add(isolator.Prepare(spec));
+            foreach (var isolator in IsolatorsOf(spec)) isolations.Add(isolator.Prepare(spec));
             await Fetch(spec, account, cancel);
             if (account is not null) VolumeReach.Demand(spec.PersistentVolumes, account);
             var launch = LaunchOf(spec, account, isolations) with { Walls = walls?.Of(spec, account) };
@@ -69,7 +69,7 @@ internal sealed class MesosContainerizerClient(
             var own = spec is { SharesCgroups: true, Parent: { } id } && containers.GetValueOrDefault(id) is MesosContainer parent
                 ? spec with { ParentCgroups = parent.Memberships }
                 : spec;
-            ImmutableArray<IIsolation> isolations = [.. isolators.Of(own).Select(isolator => isolator.Recover(own))];
+            ImmutableArray<IIsolation> isolations = [.. IsolatorsOf(own).Select(isolator => isolator.Recover(own))];
             containers.Add(spec.Id, Monitored(spec, new MesosContainer(spec, pid, task, isolations, time) { Slice = slice }));
         }
 
@@ -77,6 +77,8 @@ internal sealed class MesosContainerizerClient(
         foreach (var isolator in isolators.All) await isolator.CleanUpAllBut(ids);
         return containers;
     }
+
+    private ImmutableArray<IIsolator> IsolatorsOf(ContainerSpec spec) => (spec.TeamCgroup?.Isolators ?? isolators).Of(spec);
 
     private MesosContainer Monitored(ContainerSpec spec, MesosContainer container)
     {

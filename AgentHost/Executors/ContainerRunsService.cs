@@ -41,7 +41,7 @@ internal sealed partial class ContainerRunsService(
     IContainerizer containerizer, ExecutorSocketStore socket, AgentInstruments instruments, ILogger<ContainerRunsService> log,
     VolumeAttachments volumes, TimeProvider time, ExternalSettings? external = null, TaskPreparer? preparer = null,
     Routes.ContainerRoutes? routes = null, IEnumerable<IContainerAttachment>? attachments = null, Nested.NestedTable? nested = null,
-    Volumes.Helpers.HelperAttachment? helpers = null)
+    Volumes.Helpers.HelperAttachment? helpers = null, Teams.TeamLimits? teams = null)
     : IDisposable
 {
     /// <summary>So much of a task's last errors is looked at for why it could not start.</summary>
@@ -205,9 +205,19 @@ internal sealed partial class ContainerRunsService(
         }
     }
 
+    /// <summary>Ends a container at once because it has gone beyond a limit. Its tasks fail with the first such message.</summary>
+    public void Limit(ContainerId id, string message)
+    {
+        if (!_runs.TryGetValue(id, out var run) || run.Container is null) return;
+
+        run.Limitation ??= message;
+        run.Kill(TimeSpan.Zero);
+    }
+
     /// <summary>The newest size counts.</summary>
     public void Resize(ContainerId id, Resources resources, ResourceLimits limits = default)
     {
+        limits = teams?.Resize(id, resources, limits) ?? limits;
         if (_runs.TryGetValue(id, out var run) && run.Resize(resources, limits))
         {
             _ = Apply(run);
@@ -312,6 +322,7 @@ internal sealed partial class ContainerRunsService(
     private async Task Watch(Run run, IContainer container)
     {
         var end = await container.Ended;
+        if (run.Limitation is { } limitation) end = end with { IsLimitation = true, Message = limitation };
         // Only an external container has no process ID, and only there can a command task have an executor process.
         if (container.Pid is null)
         {
@@ -360,6 +371,7 @@ internal sealed partial class ContainerRunsService(
             {
                 (resources, limits) = NestedBudget.OfParent(resources, limits, nested?.SharesOf(run.Id) ?? []);
                 await run.Container!.Update(resources, limits, _closing.Token);
+                teams?.Count(run.Id);
             }
             catch (Exception e) when (e is ContainerizerException or OperationCanceledException)
             {
@@ -385,6 +397,8 @@ internal sealed partial class ContainerRunsService(
         public SandboxPath? Sandbox { get; init; }
 
         public ContainerSpec? Spec { get; set; }
+
+        public string? Limitation { get; set; }
 
         public Task<ContainerSpec>? Prepared { get; set; }
 

@@ -9,7 +9,7 @@ namespace MesosOrleans.AgentHost.Routes;
 internal sealed partial class RouteFollower(
     FlagValues flags, AgentService agent, AgentMaster master, AgentEnd end, ContainerRunsService containers, RouterSupervisor router,
     LinkLeases leases, RouteStore store, NameRedirects redirects, RouterInstruments instruments, TimeProvider time,
-    ILogger<RouteFollower> log)
+    ILogger<RouteFollower> log, Teams.TeamLimits? teams = null)
     : BackgroundService, IRouteObserver
 {
     private const int MaxLogBytes = 256 << 10;
@@ -38,6 +38,7 @@ internal sealed partial class RouteFollower(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         router.PullSoon = () => Notify();
+        teams?.Publish(store.PublishedPorts);
         await Task.WhenAll(Supervise(stoppingToken), Follow(stoppingToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (end.KillsTasks || end.HasLeft) await router.Stop();
         await redirects.Tend(isLast: true);
@@ -74,6 +75,7 @@ internal sealed partial class RouteFollower(
                 if (await Pull().WaitAsync(BusyInterval, time, stop) is { } update)
                 {
                     await router.Apply(update);
+                    teams?.Publish(store.PublishedPorts);
                     (_cursor, pause) = (update.Cursor, TimeSpan.Zero);
                 }
             }

@@ -28,7 +28,11 @@ internal sealed class RouteStore
         IsDraining = File.Exists(_drainMarker);
         Try(() => Load(_folder));
         if (!_vault.IsEmpty) Try(() => Load(_vault.CreateFolder(KeysFolder, SecretVault.Private)));
+        NotePorts();
     }
+
+    /// <summary>The ports of all routes. Any thread may read this.</summary>
+    public Values.Ranges PublishedPorts { get; private set; } = Values.Ranges.Empty;
 
     public IReadOnlyDictionary<string, RouteEntry> Rows => _rows;
 
@@ -81,6 +85,7 @@ internal sealed class RouteStore
         _hasHeard = true;
         foreach (var key in removed) Set(key, null);
         foreach (var entry in entries) Set(entry.Key, entry);
+        NotePorts();
         return new(entries, removed, update.Retained);
     }
 
@@ -98,6 +103,9 @@ internal sealed class RouteStore
         if (entry is null) File.Delete(path);
         else Write(path, JsonSerializer.Serialize(entry, RoutingJson.Default.RouteEntry));
     }
+
+    private void NotePorts() =>
+        PublishedPorts = Teams.TeamPorts.RangesOf(_rows.Values.SelectMany(row => row.Routes).Select(route => route.Port));
 
     private void Load(string folder)
     {

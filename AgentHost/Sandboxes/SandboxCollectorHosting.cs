@@ -12,7 +12,8 @@ internal static class SandboxCollectorHosting
             new CollectorSettings(
                 workDirectory, flags.Get(SandboxFlags.GcDelay), flags.Get(SandboxFlags.GcDiskHeadroom), flags.Get(SandboxFlags.DiskWatchInterval)),
             new ProgramClient(provider.GetRequiredService<TaskLauncherClient>(), ChildEnvironment.Tool.Read()),
-            DiskUsageStore.Used, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<SandboxCollectorService>>()))
+            path => provider.GetService<Teams.TeamDiskService>()?.UsedByOthers() ?? DiskUsageStore.Used(path),
+            provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<SandboxCollectorService>>()))
         .AddSingleton<IGarbageCollector>(provider => provider.GetRequiredService<SandboxCollectorService>())
         .AddHostedService(provider => provider.GetRequiredService<SandboxCollectorService>());
 }

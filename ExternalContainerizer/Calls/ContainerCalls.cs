@@ -28,7 +28,7 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
 
         // The operator has chosen the default image, and so lends what it takes to pull it.
         string[] lent = asked.Image.Text == settings.DefaultImage ? [Privileges.AgentLogins] : [];
-        asked = asked with { Ids = IdsOf(launch, owner, asked) };
+        asked = asked with { Ids = IdsOf(launch, owner, asked), CgroupParent = launch.CgroupParent, MaxProcesses = launch.MaxProcesses };
         var admitted = TaskUserRules.Admit(asked, owner, [.. launch.Privileges, .. settings.AllowedParameters, .. lent]);
         var plan = admitted.Plan;
         var agentGone = CallStreams.InputClosed();

@@ -65,6 +65,8 @@ internal sealed record HostConfig
 
     public int? OomScoreAdj { get; init; }
 
+    public long? PidsLimit { get; init; }
+
     public ImmutableArray<Ulimit>? Ulimits { get; init; }
 
     public long? ShmSize { get; init; }

@@ -75,6 +75,7 @@ internal static class DockerRequest
                 ShmSize = plan.ShmBytes,
                 Init = plan.Init,
                 OomScoreAdj = plan.OomScore,
+                PidsLimit = plan.MaxProcesses,
                 Ulimits = plan.Rlimits.IsEmpty
                     ? null
                     : [.. plan.Rlimits.Select(limit => unchecked(new Ulimit(limit.Name, (long)limit.Soft, (long)limit.Hard)))],

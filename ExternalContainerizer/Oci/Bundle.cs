@@ -41,6 +41,9 @@ internal sealed record Bundle(string Folder)
     /// </summary>
     public string TeamNetwork => Path.Combine(Folder, "network");
 
+    /// <summary>A link whose text is the parent of a team's container's cgroup.</summary>
+    public string TeamCgroup => Path.Combine(Folder, "cgroup");
+
     public string Upper => Path.Combine(Folder, "upper");
 
     public string Work => Path.Combine(Folder, "work");

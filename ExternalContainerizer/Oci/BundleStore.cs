@@ -30,6 +30,7 @@ internal static class BundleStore
             Directory.CreateDirectory(bundle.Work);
             File.CreateSymbolicLink(bundle.Image, mounts?.Image ?? root);
             GiveToTeam(plan, bundle.Upper);
+            if (plan.CgroupParent is { } parent) File.CreateSymbolicLink(bundle.TeamCgroup, parent);
             if (plan is { Ids: not null, NetworkDirectory: { } joined })
                 File.CreateSymbolicLink(bundle.TeamNetwork, Path.Combine(joined, Protocol.ContainerNetworks.NamespaceFile));
 

@@ -4,12 +4,14 @@ using MesosOrleans.Protocol;
 namespace MesosOrleans.ExternalContainerizer.Oci;
 
 /// <summary>The cgroups of a container, in either version: what it used, and whether the kernel killed in it.</summary>
-internal sealed class CgroupStore(string containerId)
+internal sealed class CgroupStore(string containerId, Bundle bundle)
 {
     private const double SharesPerCpu = 1024;
 
     private static readonly CgroupVersion Version = File.Exists(Top + "/cgroup.controllers") ? CgroupVersion.V2 : CgroupVersion.V1;
     private readonly CgroupMemory _memory = new(Version);
+
+    private readonly string _path = new FileInfo(bundle.TeamCgroup).LinkTarget + OciSpecRules.CgroupOf(containerId);
 
     private const string Top = "/sys/fs/cgroup";
 
@@ -80,7 +82,7 @@ internal sealed class CgroupStore(string containerId)
         }
     }
 
-    private string FolderOf(string controller) => (Version == CgroupVersion.V1 ? $"{Top}/{controller}" : Top) + OciSpecRules.CgroupOf(containerId);
+    private string FolderOf(string controller) => (Version == CgroupVersion.V1 ? $"{Top}/{controller}" : Top) + _path;
 
     private string? Text(string controller, string file)
     {

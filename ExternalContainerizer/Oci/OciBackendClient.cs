@@ -46,7 +46,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
             if (new FileInfo(bundle.Spec).LinkTarget is not null) EraseCopiedVariables(Path.Combine(_layout.State, plan.Id, "config.json"));
-            new CgroupStore(plan.Id).SetCpuWeight(plan.Limits.CpuShares);
+            CgroupOf(plan.Id).SetCpuWeight(plan.Limits.CpuShares);
             cancellation.ThrowIfCancellationRequested();
             return Task.CompletedTask;
         }
@@ -59,6 +59,8 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
     }
 
     public bool CopiesOutput(ContainerPlan plan) => false;
+
+    private CgroupStore CgroupOf(string containerId) => new(containerId, _layout.BundleOf(containerId));
 
     private void FillVolumes(ContainerPlan plan, string root, Bundle bundle)
     {
@@ -105,7 +107,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
         await AwaitMonitor(containerId, cancellation);
         // Its monitor was killed, or the machine was restarted: the runtime knows whether it still runs, and nobody how it ends.
         if (BundleStore.ExitOf(bundle) is null && _runtime.Find(containerId, out _) is { Status: not "stopped" } state) await AwaitProcess(state.Pid, cancellation);
-        var cgroup = new CgroupStore(containerId);
+        var cgroup = CgroupOf(containerId);
         var (isOom, limit) = (cgroup.OomKilled, cgroup.MemoryLimit);
         // Last: what was removed meanwhile is no end.
         if (BundleStore.ExitOf(bundle) is { } status) return new Ending(status, isOom, limit);
@@ -129,13 +131,13 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
     public Task Update(string containerId, ContainerLimits limits, CancellationToken cancellation)
     {
         _runtime.Update(containerId, limits, CgroupStore.CountsSwap);
-        new CgroupStore(containerId).SetCpuWeight(limits.CpuShares);
-        if (limits.CpuQuotaMicroseconds is null) new CgroupStore(containerId).RemoveCpuQuota();
+        CgroupOf(containerId).SetCpuWeight(limits.CpuShares);
+        if (limits.CpuQuotaMicroseconds is null) CgroupOf(containerId).RemoveCpuQuota();
         return Task.CompletedTask;
     }
 
     public Task<ResourceStatistics> Usage(string containerId, CancellationToken cancellation) =>
-        Task.FromResult(new CgroupStore(containerId).Usage(time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0));
+        Task.FromResult(CgroupOf(containerId).Usage(time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0));
 
     public async Task Remove(string containerId, CancellationToken cancellation)
     {

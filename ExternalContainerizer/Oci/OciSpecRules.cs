@@ -112,7 +112,7 @@ internal static class OciSpecRules
             {
                 HasSeccomp = !plan.Docker.SecurityOptions.Contains(DockerOnly.Unconfined),
                 Ids = plan.Ids,
-                CgroupsPath = CgroupOf(plan.Id),
+                CgroupsPath = plan.CgroupParent + CgroupOf(plan.Id),
                 Resources = ResourcesOf(plan.Limits, around.CountsSwap, plan.CpuSet) with { Nodes = plan.Devices.Nodes },
                 Namespaces =
                 [

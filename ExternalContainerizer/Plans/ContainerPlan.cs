@@ -57,6 +57,12 @@ internal sealed record ContainerPlan
     /// <summary>Set for a container in its team's user namespace. The image and the options then choose its user, as for root.</summary>
     public Linux.TeamIds? Ids { get; init; }
 
+    /// <summary>The cgroup of its team, below the hierarchy.</summary>
+    public string? CgroupParent { get; init; }
+
+    /// <summary>Docker's cgroups lie outside the team's, so there each container gets the team's limit of processes.</summary>
+    public uint? MaxProcesses { get; init; }
+
     /// <summary>False for a team that lacks <see cref="Privileges.AgentLogins"/>.</summary>
     public bool MayUseAgentLogins { get; init; } = true;
 

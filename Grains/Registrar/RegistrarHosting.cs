@@ -18,7 +18,7 @@ public static class RegistrarHosting
         services.AddSingleton<RecordCodec>();
         services.AddSingleton<ScheduleStore>();
         services.AddSingleton<RegistryRecordsClient>();
-        services.AddSingleton<Authorization.RoleGrantStore>();
+        services.AddSingleton<Authorization.RoleGrantStore>().AddSingleton<Authorization.TeamAllowanceStore>();
         services.AddSingleton<ExternalVolumes.VolumeClaimStore>();
         services.AddSingleton<RegistryMigration>();
         services.AddSingleton<MasterDowntime>();

@@ -232,6 +232,13 @@ internal sealed partial class SlaveGrain : Grain, ISlaveGrain, IInternalSlaveGra
             if (grants is null) return Receipt.Busy;
         }
 
+        TeamAllowances? allowances = null;
+        if (GatedLaunches.NeedAllowances(submission, teams))
+        {
+            allowances = await ServiceProvider.GetRequiredService<TeamAllowanceStore>().ReadOrLastKnown();
+            if (allowances is null) return Receipt.Busy;
+        }
+
         var factsWaiting = _channels.Frameworks.Find(submission.Framework.Id!.Value)?.Count ?? 0;
         var judgement = Lifecycle.JudgeCalls(submission.Calls, _channels.Agent?.Commands.Count ?? 0, factsWaiting);
         switch (judgement.Verdict)
@@ -252,6 +259,7 @@ internal sealed partial class SlaveGrain : Grain, ISlaveGrain, IInternalSlaveGra
 
         Machine?.Grants = grants;
         Machine?.Teams = teams;
+        Machine?.TeamAllowances = allowances;
         var result = Lifecycle.Submit(submission, judgement, Now, Effects);
         Machine?.Grants = null;
         Machine?.Secrets = null;

@@ -25,13 +25,18 @@ internal static class GatedLaunches
         return false;
     }
 
+    /// <summary>Whether the host must read the <see cref="TeamAllowances"/> before it submits these calls.</summary>
+    public static bool NeedAllowances(FrameworkSubmission submission, TeamTable teams) => !teams.IsEmpty
+        && submission.Calls.Items.OfType<FrameworkCall.Accept>().SelectMany(accept => accept.Tasks)
+            .Any(task => teams.Of(task, submission.Framework) is [_, ..]);
+
     public static bool NeedGrants(TaskInfo task, FrameworkInfo framework) =>
         !ProcessRequests.IsPlain(task) && RequestsOf(task, framework, TeamTable.None).Any(request => Privileges.NeededBy(request).Any());
 
     /// <summary>Replaces the tasks by ones with their grants, or returns why none of them may start.</summary>
     public static string? Admit(
         ref ReadOnlySpan<TaskInfo> tasks, FrameworkInfo framework, RoleGrants? grants, SlaveInfo agent, AgentAllowance? allowance,
-        TeamTable? teams = null)
+        TeamTable? teams = null, TeamAllowances? allowances = null)
     {
         grants ??= RoleGrants.None;
         teams ??= TeamTable.None;
@@ -51,8 +56,12 @@ internal static class GatedLaunches
             if (ExternalVolumes.CsiLaunches.Validate(tasks[i], agent, allowance) is { } lack) return lack;
             if (granted.Count == 0 && identities.IsEmpty) continue;
 
+            var role = tasks[i].Role ?? "*";
+            var terms = identities.IsEmpty ? null : allowances?.Of(role);
+            if (terms is not null && TeamAllowances.Validate(tasks[i], role, terms) is { } excess) return excess;
+
             changed ??= tasks.ToArray();
-            changed[i] = tasks[i] with { Grant = new([.. granted.Order(StringComparer.Ordinal)]) { Teams = identities } };
+            changed[i] = tasks[i] with { Grant = new([.. granted.Order(StringComparer.Ordinal)]) { Teams = identities, Terms = terms } };
         }
 
         if (changed is not null) tasks = changed;

@@ -11,6 +11,8 @@ internal sealed class TeamTable(IEnumerable<TeamIdentity> identities)
 
     public static TeamTable None { get; } = new([]);
 
+    public bool IsEmpty => _byUser.Count == 0;
+
     public TeamIdentity this[string user] => _byUser[user];
 
     /// <summary>The identities of the task's user and of its executor's.</summary>

@@ -77,7 +77,8 @@ internal readonly struct SlaveLaunches(SlaveMachine slave, SlaveLedger ledger, F
             : GroupValidation.Judge(framework, tasks, left, slave.Info, running);
         refusal ??= slave.IsRunByMesos ? RefuseForMesos(framework, tasks) : null;
         refusal ??= RefuseSetups(framework, tasks);
-        refusal ??= Authorization.GatedLaunches.Admit(ref tasks, framework, slave.Grants, slave.Info, slave.Allowance, slave.Teams);
+        refusal ??= Authorization.GatedLaunches.Admit(
+            ref tasks, framework, slave.Grants, slave.Info, slave.Allowance, slave.Teams, slave.TeamAllowances);
         if (refusal is null)
         {
             refusal = Security.SecretLaunches.Attach(ref tasks, framework, slave.Secrets, !slave.IsRunByMesos, newUuid);

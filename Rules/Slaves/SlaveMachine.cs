@@ -84,6 +84,8 @@ internal sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func
 
     internal Authorization.TeamTable? Teams { get; set; }
 
+    internal Authorization.TeamAllowances? TeamAllowances { get; set; }
+
     internal AgentAllowance? Allowance { get; private set; }
 
     /// <summary>The agent has another <see cref="ProtocolVersion"/>. It keeps its session and its tasks, and nothing is offered.</summary>

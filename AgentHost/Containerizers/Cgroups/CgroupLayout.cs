@@ -16,13 +16,30 @@ internal sealed record CgroupLayout(CgroupVersion Version, string Hierarchy, str
     /// <summary>That of all launchers: beside those of their commands, so that no limit of a command holds up its launcher.</summary>
     public const string Launchers = "launchers";
 
+    /// <summary>An OCI runtime's cgroup has this before its container's ID.</summary>
+    public const string RuntimePrefix = "mesos-";
+
+    /// <summary>Set for the containers of a team, whose root lies beside the agent's. Their launchers stay in the agent's.</summary>
+    public string? Team { get; init; }
+
+    public string OwnRoot => Team is null ? Root : $"{Root}.{Team}";
+
+    /// <summary>The teams that have a root.</summary>
+    public IEnumerable<string> TeamsBeside()
+    {
+        var root = Path.Combine(HierarchyOf("memory"), Root);
+        var prefix = Path.GetFileName(root) + ".";
+        var names = CgroupStore.NamesIn(Path.GetDirectoryName(root)!);
+        return names.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Select(name => name[prefix.Length..]);
+    }
+
     public string HierarchyOf(string controller) => Version == CgroupVersion.V1 ? Path.Combine(Hierarchy, controller) : Hierarchy;
 
-    public string RootOf(string controller) => Path.Combine(HierarchyOf(controller), Root);
+    public string RootOf(string controller) => Path.Combine(HierarchyOf(controller), OwnRoot);
 
     public string Of(string controller, ContainerId container) => Path.Combine(RootOf(controller), container.Value);
 
-    public string HomeOf(string controller) => Path.Combine(RootOf(controller), Launchers);
+    public string HomeOf(string controller) => Path.Combine(HierarchyOf(controller), Root, Launchers);
 
     public CgroupMembership Membership(string controller, ContainerId container) => new(Of(controller, container), HomeOf(controller));
 
@@ -32,7 +49,7 @@ internal sealed record CgroupLayout(CgroupVersion Version, string Hierarchy, str
         var path = ImmutableArray.CreateBuilder<string>();
         var directory = HierarchyOf(controller);
         path.Add(directory);
-        foreach (var name in Root.Split('/', StringSplitOptions.RemoveEmptyEntries)) path.Add(directory = Path.Combine(directory, name));
+        foreach (var name in OwnRoot.Split('/', StringSplitOptions.RemoveEmptyEntries)) path.Add(directory = Path.Combine(directory, name));
         return path.ToImmutable();
     }
 }

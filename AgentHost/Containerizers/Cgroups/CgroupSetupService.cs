@@ -22,14 +22,21 @@ internal static class CgroupSetupService
 
         var mounts = CgroupMounts.Parse(File.ReadAllText("/proc/self/mountinfo"));
         var layout = new CgroupLayout(mounts.VersionAt(hierarchy), hierarchy, root);
+        Open(layout, controllers);
+        return layout;
+    }
+
+    /// <exception cref="IsolatorException">It cannot be; the message says what to change.</exception>
+    public static void Open(CgroupLayout layout, IReadOnlyCollection<string> controllers)
+    {
+        var mounts = CgroupMounts.Parse(File.ReadAllText("/proc/self/mountinfo"));
         foreach (var controller in controllers)
         {
             if (layout.Version == CgroupVersion.V1) Mount(mounts, layout.HierarchyOf(controller), controller);
             else Enable(layout, controller);
+            CgroupStore.Create(layout.RootOf(controller));
             CgroupStore.Create(layout.HomeOf(controller));
         }
-
-        return layout;
     }
 
     /// <summary>Moves this process to <c>ROOT/slave</c> (rule 16.13).</summary>

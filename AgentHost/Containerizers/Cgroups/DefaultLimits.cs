@@ -68,6 +68,9 @@ internal sealed class DefaultLimits : IDisposable
         if (!root.StartsWith(OwnRootPrefix, StringComparison.Ordinal)) return;
         foreach (var top in CgroupStore.NamesIn(hierarchy).Select(name => Path.Combine(hierarchy, name)).Append(hierarchy).ToList())
         {
+            var teams = CgroupStore.NamesIn(top).Where(name => name.StartsWith(root + ".", StringComparison.Ordinal)).ToList();
+            teams.ForEach(team => CgroupStore.RemoveIfEmpty(Path.Combine(top, team)));
+
             var cgroup = Path.Combine(top, root);
             if (CgroupStore.NamesIn(cgroup).Any(name => name != CgroupLayout.Launchers)) continue;
             CgroupStore.RemoveIfEmpty(Path.Combine(cgroup, CgroupLayout.Launchers));

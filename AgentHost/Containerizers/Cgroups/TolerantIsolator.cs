@@ -26,6 +26,8 @@ internal sealed class TolerantIsolator(
         return fallback?.Recover(spec) ?? new NoIsolation();
     }
 
+    public void Count(ContainerId cgroup) => inner.Count(cgroup);
+
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => inner.CleanUpAllBut(known);
 
     public void Dispose() => (inner as IDisposable)?.Dispose();

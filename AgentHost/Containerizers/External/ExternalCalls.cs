@@ -40,6 +40,8 @@ internal sealed class ExternalCalls(ExternalSettings settings)
             if (spec.Team is { IsOfCluster: true }) variables[Fetcher.FetcherProgram.UserId] = $"{owner.UserId}";
         }
 
+        if (spec.TeamCgroup is { } team) launch = launch with { CgroupParent = team.RuntimeParent, MaxProcesses = (uint)team.MaxProcesses };
+
         return new ExternalCall
         {
             Command = ContainerizerCommand.Launch,

@@ -29,6 +29,8 @@ internal sealed class CgroupCpuIsolator(CgroupLayout layout, bool quota) : IIsol
         return new Isolation(layout, spec.Id, quota) { Parent = _parent };
     }
 
+    public void Count(ContainerId cgroup) => _parent.Refresh(layout.Of(Controllers[0], cgroup));
+
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => CgroupIsolation.DestroyAllBut(layout, Controllers, known);
 
     private sealed class Isolation(CgroupLayout layout, ContainerId container, bool quota) : CgroupIsolation(layout, container, Controllers)

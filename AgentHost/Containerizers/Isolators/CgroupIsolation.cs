@@ -63,6 +63,7 @@ internal abstract class CgroupIsolation(CgroupLayout layout, ContainerId contain
             from name in CgroupStore.NamesIn(layout.RootOf(controller)).ToArray()
             let container = new ContainerId(name)
             where name is not (CgroupLayout.Slave or CgroupLayout.Launchers) && !known.Contains(container)
+            where layout.Team is null || !name.StartsWith(CgroupLayout.RuntimePrefix, StringComparison.Ordinal)
             select CgroupStore.Destroy(layout.Of(controller, container), layout.Of(CgroupFreezerIsolator.Controller, container));
         return Task.WhenAll(unknown);
     }

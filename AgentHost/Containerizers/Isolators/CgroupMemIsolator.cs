@@ -34,6 +34,8 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
         return new Isolation(layout, spec.Id, watch, limitsSwap, null) { Parent = _parent };
     }
 
+    public void Count(ContainerId cgroup) => _parent?.Refresh(layout.Of(Controllers[0], cgroup));
+
     public Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => CgroupIsolation.DestroyAllBut(layout, Controllers, known);
 
     public void Dispose() => spares.Dispose();

@@ -9,9 +9,9 @@ internal static class DiskUsageStore
     private const int MaxDepth = 1000;
 
     /// <summary>Bytes; links are not followed, and what vanishes or refuses while we look is passed over.</summary>
-    public static ulong Of(string directory) => Measure(() => DirectoryHandle.Open(directory), [], 0);
+    public static ulong Of(string directory, ulong minPerFile = 0) => Measure(() => DirectoryHandle.Open(directory), [], 0, minPerFile);
 
-    private static ulong Measure(Func<DirectoryHandle?> open, HashSet<FileLocation> seen, int depth)
+    private static ulong Measure(Func<DirectoryHandle?> open, HashSet<FileLocation> seen, int depth, ulong minPerFile)
     {
         var sum = 0UL;
         try
@@ -22,10 +22,10 @@ internal static class DiskUsageStore
                 var path = new RawName($"{directory!.ProcPath}/{name.Bytes}");
                 if (FileStatusStore.Of(path) is not { } status) continue;
 
-                if (status.Links < 2 || seen.Add(status.Location)) sum += status.AllocatedBytes;
+                if (status.Links < 2 || seen.Add(status.Location)) sum += Math.Max(status.AllocatedBytes, minPerFile);
 
                 var isDirectory = status.Kind == FileKind.Directory;
-                if (isDirectory && depth < MaxDepth) sum += Measure(() => directory.OpenDirectory(name), seen, depth + 1);
+                if (isDirectory && depth < MaxDepth) sum += Measure(() => directory.OpenDirectory(name), seen, depth + 1, minPerFile);
             }
         }
         catch (IOException)

@@ -17,6 +17,11 @@ internal interface IIsolator
     /// <summary>What <see cref="Prepare"/> made for a container of a former agent.</summary>
     IIsolation Recover(ContainerSpec spec);
 
+    /// <summary>Counts a cgroup that a runtime has made, changed or removed in the root, as it counts its own.</summary>
+    void Count(ContainerId cgroup)
+    {
+    }
+
     /// <summary>Destroys what belongs to none of these containers.</summary>
     Task CleanUpAllBut(IReadOnlySet<ContainerId> known) => Task.CompletedTask;
 }

@@ -22,15 +22,33 @@ internal static class IsolatorHosting
         if (layout is not null) CgroupSetupService.JoinSlave(layout, subsystems);
 
         var processes = new ProcessForestService(time);
-        var isolators = ImmutableArray.CreateBuilder<IIsolator>();
-        // First, so that it has ended all processes when the others remove what is theirs.
-        if (hasFreezer)
-            isolators.Add(new TolerantIsolator(new CgroupFreezerIsolator(layout!), id => layout!.Of(CgroupFreezerIsolator.Controller, id)));
-        foreach (var name in names)
-            isolators.Add(name == GpuFlags.Isolator ? new Gpus.GpuIsolator(layout!, gpus!) : Open(name, flags, layout, processes, time));
-        var others = subsystems.Except(isolators.Count == 0 ? [] : names.SelectMany(ControllersOf)).ToImmutableArray();
-        if (others.Length > 0) isolators.Add(new SlaveSubsystemsIsolator(layout!, others));
-        return new IsolatorSet(isolators.ToImmutable());
+        var watch = new Lazy<OomWatchService>(() => new());
+        return new IsolatorSet(OpenIn(layout)) { Layout = layout, OpenIn = OpenForTeam };
+
+        ImmutableArray<IIsolator> OpenForTeam(CgroupLayout root)
+        {
+            CgroupSetupService.Open(root, controllers);
+            return OpenIn(root);
+        }
+
+        ImmutableArray<IIsolator> OpenIn(CgroupLayout? root)
+        {
+            var isolators = ImmutableArray.CreateBuilder<IIsolator>();
+            // First, so that it has ended all processes when the others remove what is theirs.
+            if (hasFreezer)
+                isolators.Add(new TolerantIsolator(new CgroupFreezerIsolator(root!), id => root!.Of(CgroupFreezerIsolator.Controller, id)));
+
+            foreach (var name in names)
+            {
+                var isGpu = name == GpuFlags.Isolator;
+                isolators.Add(isGpu ? new Gpus.GpuIsolator(root!, gpus!) : Open(name, flags, root, processes, watch, time));
+            }
+
+            // Commands would be born in the agent's own cgroups (rule 16.13), and go to the launchers' where no isolator has one.
+            var others = subsystems.Except(isolators.Count == 0 ? [] : names.SelectMany(ControllersOf)).Select(one => root!.HomeOf(one));
+            if (others.Any()) isolators.Add(new MembershipIsolator([.. others.Select(home => new Mesos.CgroupMembership(home, home))]));
+            return isolators.ToImmutable();
+        }
     }
 
     public static bool UsesCgroups(FlagValues flags) =>
@@ -59,7 +77,9 @@ internal static class IsolatorHosting
         return true;
     }
 
-    private static IIsolator Open(string name, FlagValues flags, CgroupLayout? layout, ProcessForestService processes, TimeProvider time) => name switch
+    private static IIsolator Open(
+        string name, FlagValues flags, CgroupLayout? layout, ProcessForestService processes, Lazy<OomWatchService> watch,
+        TimeProvider time) => name switch
     {
         "posix/cpu" => new PosixCpuIsolator(processes),
         "posix/mem" => new PosixMemIsolator(processes),
@@ -70,7 +90,7 @@ internal static class IsolatorHosting
             new CgroupCpuIsolator(layout!, flags.Get(IsolationFlags.CgroupsEnableCfs)),
             id => layout!.Of("cpu", id), new PosixCpuIsolator(processes), Minimum(flags, "cpus:0.01")),
         "cgroups/mem" => new TolerantIsolator(
-            new CgroupMemIsolator(layout!, new OomWatchService(), new SpareCgroupsService(layout!, time), LimitsSwap(flags, layout!)),
+            new CgroupMemIsolator(layout!, watch.Value, new SpareCgroupsService(layout!, time), LimitsSwap(flags, layout!)),
             id => layout!.Of("memory", id), new PosixMemIsolator(processes), Minimum(flags, "mem:32")),
         "namespaces/pid" => new PidNamespaceIsolator(),
         "filesystem/shared" => new SharedFilesystemIsolator(),

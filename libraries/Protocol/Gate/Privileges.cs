@@ -15,6 +15,10 @@ internal sealed record LaunchGrant([property: Id(0)] ImmutableArray<string> Priv
     /// <summary>Those of the task's and its executor's users that are teams'.</summary>
     [Id(1)]
     public ImmutableArray<TeamIdentity> Teams { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Set if there are <see cref="Teams"/>.</summary>
+    [Id(2)]
+    public TeamTerms? Terms { get; init; }
 }
 
 /// <summary>The privileges that an agent's flags allow to every task.</summary>

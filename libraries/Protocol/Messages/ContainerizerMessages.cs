@@ -71,6 +71,14 @@ public sealed record ContainerizerLaunch
     [Id(96)]
     internal uint? FirstId { get; init; }
 
+    /// <summary>An extension: the cgroup of the container's team, as a path below the hierarchy.</summary>
+    [Id(110)]
+    internal string? CgroupParent { get; init; }
+
+    /// <summary>An extension: the limit of processes for a container that cannot be put into <see cref="CgroupParent"/>.</summary>
+    [Id(111)]
+    internal uint? MaxProcesses { get; init; }
+
     /// <summary>An extension: how far the whole container may burst above its resources.</summary>
     [Id(98)]
     internal ImmutableArray<TaskLimit> Limits { get; init; } = [];

@@ -5,9 +5,9 @@ using static MesosOrleans.Tests.EndToEnd.Walls.WalledCluster;
 namespace MesosOrleans.Tests.EndToEnd.Walls;
 
 /// <summary>The kernel keeps teams apart, and their images run as they do for root.</summary>
-public sealed class TeamWallTests : IClassFixture<WalledCluster>
+[Collection(SharedWalledCluster.Name)]
+public sealed class TeamWallTests
 {
-    private const string InImage = $"container: {{type: MESOS, docker: {{image: '{Image}'}} }},";
     private const string Volume = "{containerPath: data, mode: RW, persistent: {size: 256}}";
 
     /// <summary>What a task has, how it makes it, and how to find it. The word ends in <c>-of-shop</c> only when it runs.</summary>

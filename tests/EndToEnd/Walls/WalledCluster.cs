@@ -13,6 +13,8 @@ namespace MesosOrleans.Tests.EndToEnd.Walls;
 public sealed class WalledCluster : IAsyncLifetime
 {
     public const string A = "127.0.0.2", B = "127.0.0.3", Image = "mesos-test/store:1";
+    public const string InImage = $"container: {{type: MESOS, docker: {{image: '{Image}'}} }},";
+    public const int MaxProcesses = 300;
 
     /// <summary>alice's password is <c>secret</c>.</summary>
     public const string Login = "YWxpY2U6c2VjcmV0";
@@ -20,6 +22,7 @@ public sealed class WalledCluster : IAsyncLifetime
     private const string Passwords = "alice:$2b$04$WuuOMsDgKr02CB6dCRrws.G7yKBljjAI4JOswefzBO2Aah9qio/BW";
 
     private readonly Dictionary<string, (TestProgram Program, string Line)> _agents = [];
+    private string _token = "";
 
     public TestRegistry Registry { get; } = new();
 
@@ -37,14 +40,19 @@ public sealed class WalledCluster : IAsyncLifetime
 
         await Task.WhenAll(MakeImage(), StartRegistry());
         Directory.CreateDirectory(Shared).UnixFileMode = (UnixFileMode)0b1_111_111_111;
-        var token = (await Mesos.Run($"init {Operator.OnLoopback()} --work_dir=silo")).Split('=')[^1];
+        _token = (await Mesos.Run($"init {Operator.OnLoopback()} --work_dir=silo")).Split('=')[^1];
         await Mesos.Start("silo --work_dir=silo");
-        await Task.WhenAll(StartAgent(A, LineOf(A)), StartAgent(B, LineOf(B)), AddTeam("shop", "ada"), AddTeam("ads", "bob"));
-
-        string LineOf(string host) => $"agent --join={token} --work_dir={host} --ip={host} --hostname={host} --port={FreePorts.Next()} "
-            + $"--resources='cpus:8;mem:4096;{FreePorts.ForTasks()}' --image_providers=docker --docker_config=logins.json "
-            + $"--isolation=filesystem/shared --shared_paths={Shared}";
+        await Task.WhenAll(AddAgent(A), AddAgent(B), AddTeam("shop", "ada"), AddTeam("ads", "bob"));
     }
+
+    public Task AddAgent(string host, string flags = "") => StartAgent(
+        host,
+        $"agent --join={_token} --work_dir={host} --ip={host} --hostname={host} --port={FreePorts.Next()} {flags} "
+        + $"--resources='cpus:8;mem:4096;{FreePorts.ForTasks()}' --image_providers=docker --docker_config=logins.json "
+        + $"--isolation=filesystem/shared --shared_paths={Shared} --max_team_processes={MaxProcesses} "
+        + "--container_disk_watch_interval=1secs");
+
+    public Task StopAgent(string host) => Operator.Stop(_agents[host].Program);
 
     public async ValueTask DisposeAsync()
     {
@@ -61,6 +69,10 @@ public sealed class WalledCluster : IAsyncLifetime
         await _agents[host].Program.Kill9();
         await StartAgent(host, _agents[host].Line);
     }
+
+    /// <summary>Starts a service that only waits, on the first agent.</summary>
+    public Task<string> Idle(string user, string name, string fields = "") => Mesos.Run(
+        "service run -", user, $"{{id: {name}, cpus: 0.1, mem: 32, {On(A)}, cmd: exec sleep 100000, {fields} }}");
 
     /// <summary>Runs a script as a job on the first agent. The fields are YAML in flow style.</summary>
     internal Task<Answer> TryJob(string user, string name, string script, string fields = "") =>
@@ -94,7 +106,7 @@ public sealed class WalledCluster : IAsyncLifetime
         throw new XunitException($"{answer}\n{failure}\n{await Mesos.Try($"logs {service} --stderr --previous", user)}");
     }
 
-    private async Task AddTeam(string team, string member)
+    public async Task AddTeam(string team, string member)
     {
         await Mesos.Run($"team add {team}");
         await Mesos.Run("login", member, await Mesos.Run($"user add {member} --team={team}"));
@@ -125,4 +137,10 @@ public sealed class WalledCluster : IAsyncLifetime
         await using var shell = TestShell.Start(Script, root, Repository.Root);
         Assert.True(await shell.Exit() == 0, shell.Output);
     }
+}
+
+[CollectionDefinition(Name)]
+public sealed class SharedWalledCluster : ICollectionFixture<WalledCluster>
+{
+    public const string Name = "the walled cluster";
 }

@@ -110,7 +110,7 @@ internal sealed class Operator : IAsyncDisposable
     {
         const string Script = """
             for file in "$1"/*/cgroups_root; do
-                root=$(grep ^mesos_agent_ "$file") && find /sys/fs/cgroup/$root /sys/fs/cgroup/*/$root -depth -type d -delete
+                root=$(grep ^mesos_agent_ "$file") && find /sys/fs/cgroup/$root* /sys/fs/cgroup/*/$root* -depth -type d -delete
             done
             """;
         await using var removal = TestShell.Start(Script, Folder);

@@ -40,7 +40,7 @@ public static class IsolationFlags
 
     /// <summary>How often <c>posix/disk</c> looks.</summary>
     public static readonly Flag<TimeSpan> ContainerDiskWatchInterval = Flag.Duration("container_disk_watch_interval", "15secs",
-        "Time between sandbox size checks by posix/disk.", min: TimeSpan.FromMilliseconds(10));
+        "Time between sandbox size checks by posix/disk, and of teams' tasks.", min: TimeSpan.FromMilliseconds(10));
 
     /// <summary>Whether <c>posix/disk</c> limits.</summary>
     public static readonly Flag<bool> EnforceContainerDiskQuota = Flag.Bool("enforce_container_disk_quota", false,
@@ -54,6 +54,9 @@ public static class IsolationFlags
         "Adds cgroups/cpu and cgroups/mem where the agent can use them, unless --isolation names their posix twins. "
         + "An agent that has joined takes the default from its cluster.");
 
+    internal static readonly Flag<int?> MaxTeamProcesses = Flag.OptionalValue("max_team_processes", FlagKinds.Integer(16, 1 << 22, 4096),
+        "Processes and threads that one team may have on this agent. Defaults to a quarter of the machine's.");
+
     internal static readonly Flag<bool> CgroupsLimitSwap = Flag.Bool("cgroups_limit_swap", false,
         "Makes the limit of cgroups/mem cover memory and swap together.");
 
@@ -65,6 +68,6 @@ public static class IsolationFlags
     public static readonly ImmutableArray<Flag> All =
     [
         Isolation, CgroupsHierarchy, CgroupsRoot, CgroupsEnableCfs, CgroupsSubsystems, SlaveSubsystems, ContainerDiskWatchInterval,
-        EnforceContainerDiskQuota, ResourceMonitoringInterval, CgroupsLimitSwap, Launcher, EnforceLimits,
+        EnforceContainerDiskQuota, ResourceMonitoringInterval, CgroupsLimitSwap, Launcher, EnforceLimits, MaxTeamProcesses,
     ];
 }

@@ -1,0 +1,66 @@
+using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.FileTrees;
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.AgentHost.Teams;
+
+/// <summary>The work directory's disk, in bytes.</summary>
+/// <param name="Total">Its size.</param>
+/// <param name="Free">By its bytes or its inodes, whichever are scarcer.</param>
+/// <param name="Headroom">What should stay free.</param>
+/// <param name="BytesPerFile">What each file counts at least. It is 0 unless the inodes are running out.</param>
+internal sealed record DiskState(long Total, long Free, long Headroom, long BytesPerFile);
+
+/// <summary>Measures what a team's container has written to the agent's disk.</summary>
+internal sealed class TeamDiskMeter(TeamDiskSettings settings)
+{
+    private readonly VolumeLayout _volumes = new(settings.WorkDirectory);
+
+    public static long Measure(string directory, long bytesPerFile) =>
+        (long)Containerizers.Isolators.DiskUsageStore.Of(directory, (ulong)bytesPerFile);
+
+    public static long AllowedBytesOf(TeamContainer container) => BytesOf(container.Resources.Where(entry => !entry.IsVolume));
+
+    public DiskState Describe(decimal used)
+    {
+        var total = new DriveInfo(settings.WorkDirectory).TotalSize;
+        var lacksInodes = DiskSpace.InodesUsed(settings.WorkDirectory) > 1 - settings.Headroom;
+        var inodes = lacksInodes ? (long)(FileSystemStatus.Of(settings.WorkDirectory)?.Inodes ?? 0) : 0;
+        return new(total, (long)((1 - used) * total), (long)(settings.Headroom * total), inodes == 0 ? 0 : total / inodes);
+    }
+
+    /// <summary>Its sandbox, and what it has written over an OCI image. Logs within the agent's rotation do not count.</summary>
+    public long OwnBytesOf(TeamContainer container, long bytesPerFile)
+    {
+        var bundle = Path.Combine(settings.WorkDirectory, "containerizer", "bundles", container.Id.Value);
+        var logs = Math.Min(LogBytesIn(container.Sandbox), settings.LogBytes);
+        return Math.Max(0, Measure(container.Sandbox, bytesPerFile) - logs) + Measure(bundle, bytesPerFile);
+    }
+
+    /// <param name="container">Holds the volumes.</param>
+    /// <param name="disk">The present state.</param>
+    /// <param name="counted">A shared volume counts once.</param>
+    public long ExcessOfVolumes(TeamContainer container, DiskState disk, HashSet<string> counted)
+    {
+        var onRootDisk = container.Resources.Volumes.List.Where(one => one.Disk is { Source: null, Volume.Mode: not VolumeMode.Ro });
+        return onRootDisk.Where(volume => counted.Add(_volumes.DirectoryOf(volume)))
+            .Sum(volume => Math.Max(0, Measure(_volumes.DirectoryOf(volume), disk.BytesPerFile) - BytesOf(Resources.Of(volume))));
+    }
+
+    private static long BytesOf(Resources resources) => (long)(ResourceLimits.Request(resources, "disk") * (1 << 20));
+
+    private static long LogBytesIn(string sandbox)
+    {
+        try
+        {
+            return Directory.EnumerateFiles(sandbox, "std*").Sum(path => (long)(FileStatusStore.Of(path)?.AllocatedBytes ?? 0));
+        }
+        catch (IOException)
+        {
+            // The sandbox is not there yet.
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.Globalization;
+using MesosOrleans.AgentHost.Executors;
+using MesosOrleans.AgentHost.Sandboxes;
+
+namespace MesosOrleans.AgentHost.Teams;
+
+/// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskBlame"/>.</summary>
+internal sealed class TeamDiskService(
+    TeamLimits teams, TeamDiskMeter meter, TeamDiskSettings settings, ContainerRunsService runs, IGarbageCollector collector,
+    TimeProvider time) : BackgroundService
+{
+    private const int LargeSandboxBytes = 1 << 20, MaxSandboxes = 4096;
+
+    private readonly Lock _gate = new();
+
+    /// <summary>The large sandboxes of ended containers. An agent that restarts forgets them, and they go by their age.</summary>
+    private List<DiskExcess> _ended = [];
+
+    private (long At, decimal Used)? _lastLook;
+    private decimal _excused;
+
+    /// <summary>The used part of the disk, without what its largest team takes unasked.</summary>
+    public decimal UsedByOthers()
+    {
+        lock (_gate)
+        {
+            var used = DiskUsageStore.Used(settings.WorkDirectory);
+            var isDue = _lastLook is not var (at, usedThen)
+                || time.GetElapsedTime(at) >= settings.Interval || Math.Abs(used - usedThen) > (1 - usedThen) / 10;
+            if (isDue || !teams.Ended.IsEmpty) Look(used, measuresRunning: isDue);
+            return Math.Max(0, used - _excused);
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Math.Min(1, settings.Interval.TotalSeconds)), time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            // A large sandbox may take seconds to measure.
+            if (teams.Running.Any() || !teams.Ended.IsEmpty)
+                await Task.Factory.StartNew(TryLook, stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+    }
+
+    private void TryLook() => Routes.RouteStore.Try(() => UsedByOthers());
+
+    private void Look(decimal used, bool measuresRunning)
+    {
+        var disk = meter.Describe(used);
+        var hasLargeOne = TakeEnded(disk);
+        if (!measuresRunning && !hasLargeOne) return;
+
+        _ended = [.. _ended.Where(one => Directory.Exists(one.Sandbox)).OrderByDescending(one => one.Bytes).Take(MaxSandboxes)];
+        var blame = DiskBlame.Of([.. MeasureRunning(disk), .. _ended], disk.Free, disk.Headroom);
+        foreach (var sandbox in blame.Deleted) collector.Schedule(sandbox.Sandbox, DateTimeOffset.UnixEpoch);
+        if (blame.Killed is { } killed)
+        {
+            runs.Limit(killed.Container, string.Create(
+                CultureInfo.InvariantCulture,
+                $"Disk usage is {killed.Bytes / 1024}KB above its disk and volumes, and the agent's disk is {used:0%} full: ask for more"));
+        }
+
+        _excused = disk.Total == 0 ? 0 : (decimal)blame.Excused / disk.Total;
+        _lastLook = (time.GetTimestamp(), used);
+    }
+
+    private bool TakeEnded(DiskState disk)
+    {
+        var known = _ended.Count;
+        while (teams.Ended.TryDequeue(out var container))
+        {
+            if (TeamDiskMeter.Measure(container.Sandbox, disk.BytesPerFile) is >= LargeSandboxBytes and var bytes)
+                _ended.Add(new(container.Mark.Cgroup, container.Id, container.Sandbox, bytes, IsRunning: false));
+        }
+
+        return _ended.Count > known;
+    }
+
+    private IEnumerable<DiskExcess> MeasureRunning(DiskState disk)
+    {
+        HashSet<string> volumes = [];
+        foreach (var container in teams.Running)
+        {
+            var (bytes, allowed) = (meter.OwnBytesOf(container, bytesPerFile: 0), TeamDiskMeter.AllowedBytesOf(container));
+            if (allowed > 0 && bytes > allowed && !container.Mark.RunsGroups)
+                runs.Limit(container.Id, $"Disk usage ({bytes / 1024}KB) exceeds quota ({allowed / 1024}KB)");
+
+            if (disk.BytesPerFile > 0) bytes = meter.OwnBytesOf(container, disk.BytesPerFile);
+            var excess = Math.Max(0, bytes - allowed) + (disk.Free < disk.Headroom ? meter.ExcessOfVolumes(container, disk, volumes) : 0);
+            yield return new(container.Mark.Cgroup, container.Id, container.Sandbox, excess, IsRunning: true);
+        }
+    }
+}
+
+/// <param name="WorkDirectory">A full path.</param>
+/// <param name="Interval"><c>--container_disk_watch_interval</c>. A disk that fills fast is measured sooner.</param>
+/// <param name="Headroom"><c>--gc_disk_headroom</c>.</param>
+/// <param name="LogBytes">What a task's logs can take with the agent's own rotation.</param>
+internal sealed record TeamDiskSettings(string WorkDirectory, TimeSpan Interval, decimal Headroom, long LogBytes);

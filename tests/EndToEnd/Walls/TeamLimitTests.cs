@@ -1,0 +1,144 @@
+using MesosOrleans.Tests.Support;
+using Xunit;
+using static MesosOrleans.Tests.EndToEnd.Walls.WalledCluster;
+
+namespace MesosOrleans.Tests.EndToEnd.Walls;
+
+/// <summary>No team takes the ports, processes, memory or disk that another relies on.</summary>
+[Collection(SharedWalledCluster.Name)]
+public sealed class TeamLimitTests
+{
+    private readonly WalledCluster _cluster;
+
+    public TeamLimitTests(WalledCluster cluster)
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "cgroups need root");
+        _cluster = cluster;
+    }
+
+    private Operator Mesos => _cluster.Mesos;
+
+    [Fact]
+    public async Task A_port_is_closed_to_all_but_its_owner_also_after_the_agent_has_restarted()
+    {
+        var granted = FreePorts.Next();
+        await Mesos.Run($"publish allow shop --ports={granted}");
+        await _cluster.Idle("ada", "holder");
+        await _cluster.Idle("bob", "prober");
+        await _cluster.Idle("bob", "listener", InImage + "taskKillGracePeriodSeconds: 0");
+        var held = await _cluster.Exec("ada", "holder", "echo $PORT0");
+        var ports = $"{held} {granted} 61000 $PORT0 {FreePorts.Next()}";
+
+        await AssertPorts();
+        await _cluster.RestartAgent(A);
+        await AssertPorts();
+
+        Assert.Equal("closed\nclosed\nopen", await _cluster.Job("bob", "binds", Bind($"{held} {granted} 0")));
+        await Task.WhenAll(Stop("ada", "holder"), Stop("bob", "prober"), Stop("bob", "listener"), Mesos.Run("publish revoke shop"));
+
+        async Task AssertPorts()
+        {
+            var listen = $"for port in {ports}; do httpd -p {A}:$port 2> /dev/null && echo open || echo closed; done; killall httpd";
+            Assert.Equal("closed\nclosed\nclosed\nopen\nopen", await _cluster.Exec("bob", "prober", Bind(ports)));
+            Assert.Equal("closed\nclosed\nclosed\nopen\nopen", await _cluster.Exec("bob", "listener", listen));
+            Assert.Equal("open\nopen\nclosed\nopen\nopen", await _cluster.Exec("ada", "holder", Bind(ports)));
+        }
+
+        static string Bind(string ports) => $$"""
+            /usr/bin/python3 - {{ports}} << 'END'
+            import socket, sys
+            def bind(family, kind, port):
+                with socket.socket(family, kind) as one:
+                    one.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+                    try:
+                        one.bind(("", port))
+                    except PermissionError:
+                        return "closed"
+                    return "open"
+            for port in sys.argv[1:]:
+                ways = [(family, kind) for family in (socket.AF_INET, socket.AF_INET6) for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM)]
+                print(*{bind(family, kind, int(port)) for family, kind in ways})
+            END
+            """;
+    }
+
+    [Theory]
+    [InlineData("plain", "")]
+    [InlineData("image", InImage)]
+    public async Task A_team_that_forks_without_end_uses_up_only_its_own_processes(string name, string fields)
+    {
+        await _cluster.Idle("ada", "calm");
+        var definition = $$"""
+            {id: forks, cpus: 0.1, mem: 512, instances: 2, {{On(A)}}, taskKillGracePeriodSeconds: 0, {{fields}}
+             cmd: "sh -c 'while true; do sleep 100001 & done' 2> /dev/null; echo full; exec sleep 100000"}
+            """;
+        await Mesos.Run("service run - --no-wait", "bob", definition);
+        await Eventually.Holds(
+            "the team is full", async () => (await Mesos.Try("logs forks", "bob")).Printed.Contains("full", StringComparison.Ordinal));
+
+        await using var count = TestShell.Start("pgrep -cfx 'sleep 100001'");
+        await count.Exit();
+        Assert.InRange(int.Parse(count.Printed, System.Globalization.CultureInfo.InvariantCulture), MaxProcesses / 2, MaxProcesses);
+        Assert.Equal(name, await _cluster.Exec("ada", "calm", $"echo {name} | cat"));
+        await Task.WhenAll(Stop("bob", "forks"), Stop("ada", "calm"));
+    }
+
+    [Fact]
+    public async Task The_tasks_of_a_team_burst_together_only_up_to_its_quota()
+    {
+        const string Burst = "resourceLimits: {mem: unlimited},";
+        await _cluster.AddTeam("labs", "kim");
+        await Mesos.Run("quota set labs --limit='mem:300'");
+        await _cluster.Idle("ada", "calm");
+
+        Assert.Equal("held", await _cluster.Job("kim", "alone", Take(200), Burst));
+        await _cluster.Idle("kim", "first", InImage + Burst + "taskKillGracePeriodSeconds: 0");
+        await _cluster.Exec("kim", "first", "head -c 60m /dev/zero > /dev/shm/held; head -c 60m /dev/zero > /dev/held");
+        var second = await _cluster.TryJob("kim", "second", Take(200), Burst);
+        var above = await _cluster.TryJob("kim", "above", "true", "resourceLimits: {mem: 301},");
+
+        Assert.Contains("Memory limit exceeded", second.Errors, StringComparison.Ordinal);
+        Assert.Contains("is above the quota of role 'labs', 300", above.Errors, StringComparison.Ordinal);
+        Assert.Equal("here", await _cluster.Exec("ada", "calm", "echo here"));
+        await Task.WhenAll(Stop("kim", "first"), Stop("ada", "calm"));
+
+        static string Take(int megabytes) => $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); print(\"held\")'";
+    }
+
+    [Theory]
+    [InlineData("sandbox", "big", "")]
+    [InlineData("tmp", "/tmp/big", "")]
+    [InlineData("layer", "/big", InImage)]
+    public async Task A_task_that_writes_more_than_its_disk_fails_and_its_logs_do_not_count(string name, string file, string fields)
+    {
+        var script = $"head -c 8000000 /dev/zero | tr '\\0' x; head -c 6000000 /dev/zero > {file}; exec sleep 100000";
+
+        var answer = await _cluster.TryJob("bob", name, script, fields + "disk: 4,");
+
+        Assert.Matches(@"Disk usage \([56]\d\d\dKB\) exceeds quota \(4096KB\)", answer.Errors);
+    }
+
+    [Fact]
+    public async Task A_full_disk_costs_the_team_that_has_filled_it()
+    {
+        const string C = "127.0.0.4";
+        using var disk = new SmallDisk($"{Mesos.Folder}/{C}", megabytes: 200, inodes: 5000);
+        await _cluster.AddAgent(C, "--disk_watch_interval=100ms");
+        await Mesos.Run("job run -", "ada", $"{{id: result, cpus: 0.1, mem: 32, {On(C)}, cmd: echo precious}}");
+        await Mesos.Run("service run -", "ada", $"{{id: neighbour, cpus: 0.1, mem: 32, {On(C)}, cmd: exec sleep 100000}}");
+        var tasks = await Mesos.Tasks("neighbour", "ada");
+
+        var filler = await Mesos.Try(
+            "job run -", "bob", $"{{id: filler, cpus: 0.1, mem: 512, {On(C)}, cmd: 'cat /dev/zero > big; exec sleep 100000'}}");
+
+        Assert.Contains("above its disk and volumes, and the agent's disk is", filler.Errors, StringComparison.Ordinal);
+        await Eventually.Holds("the disk has room", () => Task.FromResult(new DriveInfo($"{Mesos.Folder}/{C}").TotalFreeSpace > 100 << 20));
+        Assert.Equal("precious", await Mesos.Run("logs result", "ada"));
+        Assert.Equal("1000000", await _cluster.Exec("ada", "neighbour", "head -c 1000000 /dev/zero > new; wc -c < new"));
+        Assert.Equal(tasks, await Mesos.Tasks("neighbour", "ada"));
+        await Stop("ada", "neighbour");
+        await _cluster.StopAgent(C);
+    }
+
+    private Task<string> Stop(string user, string service) => Mesos.Run($"service stop {service}", user);
+}

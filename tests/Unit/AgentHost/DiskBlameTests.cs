@@ -1,0 +1,35 @@
+using MesosOrleans.AgentHost.Teams;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.AgentHost;
+
+public sealed class DiskBlameTests
+{
+    private const long Headroom = 100;
+
+    private static readonly DiskExcess[] Excesses =
+    [
+        Of("shop", "result", 250, isRunning: false), Of("shop", "server", 40, isRunning: true),
+        Of("ads", "small", 20, isRunning: false), Of("ads", "large", 25, isRunning: false), Of("ads", "writer", 300, isRunning: true),
+    ];
+
+    [Theory]
+    [InlineData(100, "", null)]
+    [InlineData(80, "large", null)]
+    [InlineData(5, "large small", null)]
+    [InlineData(0, "large small", "writer")]
+    public void The_largest_team_loses_its_ended_sandboxes_first_and_then_its_largest_task(long free, string deleted, string? killed)
+    {
+        var blame = DiskBlame.Of(Excesses, free, Headroom);
+
+        Assert.Equal(deleted, string.Join(' ', blame.Deleted.Select(one => one.Sandbox)));
+        Assert.Equal(killed, blame.Killed?.Sandbox);
+        Assert.Equal(345, blame.Excused);
+    }
+
+    [Fact]
+    public void No_task_ends_for_a_disk_that_something_else_has_filled() =>
+        Assert.Null(DiskBlame.Of([Of("shop", "server", 10, isRunning: true)], free: 0, Headroom).Killed);
+
+    private static DiskExcess Of(string team, string name, long bytes, bool isRunning) => new(team, new(name), name, bytes, isRunning);
+}
