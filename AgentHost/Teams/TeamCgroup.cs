@@ -52,6 +52,17 @@ internal sealed class TeamCgroup : IDisposable
     /// <summary>The parent for an OCI runtime, which knows only the usual hierarchy.</summary>
     public string? RuntimeParent => _layout.Hierarchy == RuntimeHierarchy ? "/" + _layout.OwnRoot : null;
 
+    /// <summary>What the team's containers on other agents use, in megabytes, as the masters have last said.</summary>
+    public double Elsewhere { get; set; }
+
+    /// <summary>The megabytes that the kernel cannot take back by dropping its cache.</summary>
+    public double MeasureMemory()
+    {
+        var stat = CgroupStore.Read(_layout.RootOf("memory"), "memory.stat");
+        string[] kinds = _layout.Version == CgroupVersion.V1 ? ["total_rss", "total_shmem"] : ["anon", "shmem"];
+        return kinds.Sum(kind => (double)((ControlText.Of(stat, kind) ?? 0) >> 20));
+    }
+
     public void LimitMemory(double megabytes)
     {
         if (megabytes == _megabytes) return;
@@ -59,7 +70,7 @@ internal sealed class TeamCgroup : IDisposable
         var file = Path.Combine(_layout.RootOf("memory"), new CgroupMemory(_layout.Version).HardLimitFile);
         var bytes = CgroupMemory.BurstLimit(megabytes).ToString(CultureInfo.InvariantCulture);
 
-        // Version 1 refuses a limit below what is in use. The team's next launch tries again.
+        // Version 1 refuses a limit below what is in use. The next report tries again.
         if (ControlFileStore.Write(file, bytes) is null) _megabytes = megabytes;
     }
 

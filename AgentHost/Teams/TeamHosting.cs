@@ -26,7 +26,7 @@ internal static class TeamHosting
                 flags.Get(IsolationFlags.MaxTeamProcesses) ?? DefaultProcesses(), given.GetRequiredService<ILogger<TeamLimits>>()))
             .AddSingleton<IContainerAttachment>(given => given.GetRequiredService<TeamLimits>())
             .AddSingleton(disk).AddSingleton<TeamDiskMeter>().AddSingleton<TeamDiskService>()
-            .AddHostedService(given => given.GetRequiredService<TeamDiskService>());
+            .AddHostedService(given => given.GetRequiredService<TeamDiskService>()).AddHostedService<TeamMemoryService>();
     }
 
     private static Ranges PortsOf(FlagValues flags, Resources offered, int agentPort)

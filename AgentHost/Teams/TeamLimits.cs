@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography;
-using System.Text;
+using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Values;
 
 namespace MesosOrleans.AgentHost.Teams;
@@ -17,6 +17,9 @@ namespace MesosOrleans.AgentHost.Teams;
 internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports, double agentMem, int maxProcesses, ILogger<TeamLimits> log)
     : IContainerAttachment, IDisposable
 {
+    /// <summary>The lowest limit that a container gets.</summary>
+    private const double MinMem = 32;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, TeamCgroup> _cgroups = [];
     private readonly ConcurrentDictionary<ContainerId, TeamContainer> _containers = new();
@@ -52,8 +55,12 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
     {
         if (spec.RunDirectory is null || TeamMark.Read(spec.RunDirectory) is not { } mark) return spec;
 
-        _containers[spec.Id] = TeamContainer.Of(spec, mark);
-        lock (_gate) return spec with { TeamCgroup = Open(mark.Cgroup) };
+        lock (_gate)
+        {
+            var cgroup = Open(mark.Cgroup);
+            _containers[spec.Id] = TeamContainer.Of(spec, mark);
+            return spec with { TeamCgroup = cgroup };
+        }
     }
 
     public async Task Recover(IReadOnlySet<ContainerId> known, CancellationToken cancel)
@@ -95,6 +102,31 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         lock (_gate) _cgroups[container.Mark.Cgroup].Count(id);
     }
 
+    /// <summary>Of each team that has containers here.</summary>
+    public ImmutableArray<TeamUse> MeasureMemory()
+    {
+        lock (_gate)
+        {
+            var busy = Running.Select(one => one.Mark.Cgroup).Distinct().Select(name => _cgroups[name]);
+            return [.. busy.Select(cgroup => new TeamUse(cgroup.Name, RequestedIn(cgroup), cgroup.MeasureMemory()))];
+        }
+    }
+
+    public void Apply(TeamShare share)
+    {
+        lock (_gate)
+        {
+            if (_cgroups.GetValueOrDefault(share.Cgroup) is not { } cgroup) return;
+
+            // An idle team gets no more answers, so its next task must not start under an old one.
+            cgroup.Elsewhere = MembersOf(cgroup).Any() ? share.Elsewhere : 0;
+
+            // While the team is above its quota, the masters choose the one task that ends.
+            var isAbove = cgroup.MeasureMemory() + cgroup.Elsewhere > share.Limit;
+            if (!isAbove) LimitMemory(cgroup, share.Limit);
+        }
+    }
+
     public void Publish(Ranges published)
     {
         lock (_gate)
@@ -113,6 +145,7 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
             if (!_containers.TryRemove(container, out var ended)) return Task.CompletedTask;
 
             var cgroup = _cgroups[ended.Mark.Cgroup];
+            if (!MembersOf(cgroup).Any()) cgroup.Elsewhere = 0;
             cgroup.Count(container);
             Filter(cgroup);
             Ended.Enqueue(ended);
@@ -126,12 +159,8 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         foreach (var cgroup in _cgroups.Values) cgroup.Dispose();
     }
 
-    /// <summary>A Unix user may have several roles, each with a quota. A role's name may be too long for a file.</summary>
-    private static string NameOf(ContainerSpec spec)
-    {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(spec.Request!.Role.Split('/')[0]));
-        return $"{spec.User}.{Convert.ToHexStringLower(hash, 0, 4)}";
-    }
+    /// <summary>A Unix user may have several roles, each with a quota.</summary>
+    private static string NameOf(ContainerSpec spec) => $"{spec.User}.{TeamUse.KeyOf(spec.Request!.Role)}";
 
     private ContainerSpec Admit(ContainerSpec spec)
     {
@@ -141,15 +170,20 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         var cgroup = Open(mark.Cgroup);
         var container = _containers[spec.Id] = TeamContainer.Of(spec, mark);
 
-        // A quota that was lowered must not take away what the team's tasks have been promised.
-        var promised = MembersOf(cgroup).Where(one => one.Parent is null).Sum(one => ResourceLimits.Request(one.Resources, "mem"));
-        if (ofParent is null) cgroup.LimitMemory(Math.Max(Math.Min(spec.Terms?.TeamMem ?? agentMem, agentMem), promised));
+        if (ofParent is null) LimitMemory(cgroup, spec.Terms?.TeamMem);
 
         if (spec.Terms is { } terms && ports.Learn(cgroup.Name, terms)) FilterAll();
         else Filter(cgroup);
 
         return spec with { TeamCgroup = cgroup, TeamMark = mark, Limits = container.Cap(spec.Limits) };
     }
+
+    /// <summary>Neither a lowered quota nor a burst elsewhere takes away what the team's tasks have requested here.</summary>
+    private void LimitMemory(TeamCgroup cgroup, double? quota) =>
+        cgroup.LimitMemory(Math.Max(Math.Min(quota - cgroup.Elsewhere ?? agentMem, agentMem), RequestedIn(cgroup)));
+
+    private double RequestedIn(TeamCgroup cgroup) =>
+        MembersOf(cgroup).Where(one => one.Parent is null).Sum(one => Math.Max(MinMem, ResourceLimits.Request(one.Resources, "mem")));
 
     private TeamCgroup Open(string name)
     {

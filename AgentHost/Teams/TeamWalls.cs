@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
@@ -17,7 +18,7 @@ internal sealed class TeamWalls(string workDirectory, ImmutableArray<string> sha
     {
         if (spec.Team is not { } team || account?.Team is not { } ids) return null;
 
-        var walls = new LaunchWalls { AccountFiles = team.IsOfCluster ? [.. teams.AccountFilesOf(team)] : [] };
+        var walls = new LaunchWalls { AccountFiles = team.IsOfCluster ? [.. teams.AccountFilesOf(team)] : [], OomScore = OomScoreOf(spec) };
 
         // The steps of a volume operation share files, and its repository may be anywhere.
         if (spec.Setup?.Helper is not null) return walls with { UserNamespace = account.KeepsOwners ? ids : null };
@@ -29,6 +30,10 @@ internal sealed class TeamWalls(string workDirectory, ImmutableArray<string> sha
         var disks = new DiskRootsFile(workDirectory).Read().Where(Directory.Exists).Except(own);
         return walls with { Kept = kept, Hidden = [workDirectory, .. disks], Parent = spec.ParentProcess };
     }
+
+    private static int? OomScoreOf(ContainerSpec spec) => spec.Limits.Mem > ResourceLimits.Request(spec.Resources, "mem")
+        ? CgroupMemory.OomScore((long)CgroupMemory.Limit(spec.Resources.Milli("mem")), Launcher.Native.MachineMemory())
+        : null;
 
     /// <summary>The link to a read-only volume is a mount, and the volume's own path stays hidden.</summary>
     private static IEnumerable<string> WritableVolumesOf(ContainerSpec spec) =>

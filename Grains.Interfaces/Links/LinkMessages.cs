@@ -4,6 +4,7 @@ using MesosOrleans.Exec;
 using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
@@ -80,6 +81,10 @@ internal sealed record UnregisterRequest([property: Id(0)] SlaveId Slave, [prope
 [GenerateSerializer, Immutable, Alias("mesos.MachineReportRequest")]
 internal sealed record MachineReportRequest(
     [property: Id(0)] SlaveId Slave, [property: Id(1)] Epoch Epoch, [property: Id(2)] MachineReport Report);
+
+[GenerateSerializer, Immutable, Alias("mesos.MemoryRequest")]
+internal sealed record MemoryRequest(
+    [property: Id(0)] SlaveId Slave, [property: Id(1)] Epoch Epoch, [property: Id(2)] ImmutableArray<TeamUse> Uses);
 
 [GenerateSerializer, Immutable, Alias("mesos.PullRequest")]
 internal sealed record PullRequest([property: Id(0)] SlaveId Slave, [property: Id(1)] Epoch Epoch, [property: Id(2)] RoutePull Pull);

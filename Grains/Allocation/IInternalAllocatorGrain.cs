@@ -11,6 +11,10 @@ internal interface IInternalAllocatorGrain : IGrainWithStringKey
     [Alias("ReadQuotas")]
     Task<ImmutableDictionary<string, RoleQuota>> ReadQuotas();
 
+    /// <summary>See <see cref="MemoryPools"/>.</summary>
+    [Alias("ShareMemory")]
+    Task<ImmutableArray<TeamShare>> ShareMemory(SlaveId agent, ImmutableArray<TeamUse> uses);
+
     [Alias("ReadUsage")]
     Task<UsageReport> ReadUsage();
 

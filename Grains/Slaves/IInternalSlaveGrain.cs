@@ -6,6 +6,7 @@ using MesosOrleans.Failover;
 using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Reservations;
 using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
@@ -29,6 +30,10 @@ internal interface IInternalSlaveGrain : IGrainWithStringKey
     /// <summary>Passes the agent's pull to the endpoints grain, with what the agent has registered.</summary>
     [Alias("PullRoutes"), CallableBy(Callers.Slaves), AlwaysInterleave]
     Task<RouteUpdate?> PullRoutes(Epoch epoch, RoutePull pull, LinkAddress link);
+
+    /// <summary>Passes the memory of the agent's teams to the allocator. An unknown session gets no shares.</summary>
+    [Alias("ShareMemory"), CallableBy(Callers.Slaves), AlwaysInterleave]
+    Task<ImmutableArray<TeamShare>> ShareMemory(Epoch epoch, ImmutableArray<TeamUse> uses);
 
     /// <summary>The agent reports on its machine and fetches its orders. An unknown session gets none.</summary>
     [Alias("ReportMachine"), CallableBy(Callers.Slaves)]

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using MesosOrleans.Allocation;
 using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
 using MesosOrleans.Tasks;
@@ -33,9 +35,13 @@ internal sealed partial class SlaveGrain
         return Task.FromResult(watch);
     }
 
-    Task<RouteUpdate?> IInternalSlaveGrain.PullRoutes(Epoch epoch, RoutePull pull, LinkAddress link) => MayPullRoutes(epoch)
+    Task<RouteUpdate?> IInternalSlaveGrain.PullRoutes(Epoch epoch, RoutePull pull, LinkAddress link) => IsFromOwnAgent(epoch)
         ? GrainFactory.Endpoints().Pull(Machine!.Info, pull, link)
         : Task.FromResult<RouteUpdate?>(null);
+
+    Task<ImmutableArray<TeamShare>> IInternalSlaveGrain.ShareMemory(Epoch epoch, ImmutableArray<TeamUse> uses) => IsFromOwnAgent(epoch)
+        ? GrainFactory.InternalAllocator().ShareMemory(Machine!.Info.Id!.Value, uses)
+        : Task.FromResult(ImmutableArray<TeamShare>.Empty);
 
     Task<InspectedAgent?> IInternalSlaveGrain.Inspect(MachineWatch? watch) => Show(
         Machine?.Inspect(allTasks: watch is not null) is { } agent ? Mailbox.Inspect(agent, watch, _time.GetUtcNow()) : null);
@@ -55,7 +61,7 @@ internal sealed partial class SlaveGrain
 
     // Rows carry keys, and frameworks learn the epoch from offers. So the principal counts even where agents need no login.
     // A router of another version could misread the rows, so it keeps those that it has.
-    private bool MayPullRoutes(Epoch epoch) =>
+    private bool IsFromOwnAgent(Epoch epoch) =>
         _channels.Agent?.Epoch == epoch && Authentication.Caller.Principal == _owner && !Machine!.NeedsUpgrade;
 
     private void ReportFailures()

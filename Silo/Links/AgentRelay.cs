@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
 using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Security;
 using MesosOrleans.Sessions;
@@ -36,6 +38,8 @@ internal sealed class AgentRelay(LinkAddress address, LinkChannel channel, LinkI
             (relay, request) => relay.Grains.Slave(request.Slave).Unregister(request.Epoch)))
         .On(LinkProtocol.ReportMachine, Relayed<MachineReportRequest, MachineWatch?>(
             (relay, request) => relay.Grains.InternalSlave(request.Slave).ReportMachine(request.Epoch, request.Report)))
+        .On(LinkProtocol.ShareMemory, Relayed<MemoryRequest, ImmutableArray<TeamShare>>(
+            (relay, request) => relay.Grains.InternalSlave(request.Slave).ShareMemory(request.Epoch, request.Uses)))
         .On(LinkProtocol.PullRoutes, Relayed<PullRequest, Routing.RouteUpdate?>(
             (relay, request) => relay.Grains.InternalSlave(request.Slave).PullRoutes(request.Epoch, request.Pull, relay.Address)))
         .On(LinkProtocol.AuthorizeExec, Relayed<ExecRequest, ExecRights>(

@@ -65,6 +65,7 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
     public int Run()
     {
         Native.SignalFd(Native.SigTerm);
+        if (arguments is { IsExec: false, OomScore: { } score }) Cgroup.TrySetOomScore(score);
 
         // The helper is opened as root, so that must happen before a volume can put another file at its path.
         var helper = arguments.CoversPaths && arguments.Helper is { } path ? Native.Open(path, 0) : -1;

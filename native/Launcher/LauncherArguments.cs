@@ -7,7 +7,7 @@ internal sealed class LauncherArguments
 {
     public const string Usage = "usage: mesos-launcher --control-fd=FD --stdout=FILE --stderr=FILE [--input] [--grace=MS] "
         + "[--run-directory=DIR --recovery-timeout=MS] [--cgroup=DIR --cgroup-home=DIR]... [--uid=N --gid=N --groups=N,...] "
-        + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay] [--oom-score=N]] "
+        + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay]] [--oom-score=N] "
         + "[--network=FILE --hostname=NAME] "
         + "[--volume=SOURCE --at=TARGET [--read-only] [--nested]]... "
         + "[--walls [--hide=DIR]... [--keep=DIR]... [--parent=PID] [--first-id=N]] "

@@ -39,7 +39,7 @@ internal sealed unsafe class Supervisor(LauncherArguments arguments, ControlChan
         Native.KeepDescriptorsFromCommand(arguments.ControlFd);
         var failure = Native.AdoptOrphans() ? "" : "cannot adopt orphans";
         if (failure.Length == 0 && arguments.Checkpoint) failure = AwaitStart();
-        if (arguments.OomScore is { } score) Cgroup.TrySetOomScore(score);
+        if (arguments is { IsExec: true, OomScore: { } score }) Cgroup.TrySetOomScore(score);
         if (failure.Length == 0) failure = Cgroup.Join(arguments.Cgroups);
         var errno = _refused ? 0 : Native.Errno;
         if (failure.Length == 0) _command = Command.Start(arguments, environment, outputs, out errno, out failure);

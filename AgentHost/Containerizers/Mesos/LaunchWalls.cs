@@ -23,6 +23,9 @@ internal sealed record LaunchWalls
     /// <summary>Set for a command that runs as root in the team's user namespace.</summary>
     public TeamIds? UserNamespace { get; init; }
 
+    /// <summary>A command that may burst needs this from its start, or the kernel would kill another of the team in its place.</summary>
+    public int? OomScore { get; init; }
+
     /// <summary>The launcher has threads, so it cannot enter that namespace itself. It passes it as descriptor 3.</summary>
     public string[] BeforeCommand =>
         UserNamespace is null ? [] : ["/usr/bin/nsenter", "--user=/proc/self/fd/3", "--preserve-credentials", "--"];
@@ -33,6 +36,7 @@ internal sealed record LaunchWalls
         foreach (var path in Hidden) yield return $"--hide={path}";
         foreach (var path in Kept) yield return $"--keep={path}";
         foreach (var (copy, original) in AccountFiles) yield return $"--mount={copy}:{original}";
+        if (OomScore is { } score) yield return $"--oom-score={score}";
         if (UserNamespace is { } ids) yield return $"--first-id={ids.FirstId}";
         if (Parent is not { } parent) yield break;
 

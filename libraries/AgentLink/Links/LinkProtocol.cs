@@ -3,6 +3,7 @@ using MesosOrleans.Authentication;
 using MesosOrleans.Exec;
 using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
+using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
@@ -62,6 +63,7 @@ internal static class LinkProtocol
     public static readonly LinkMethod<string, bool> Resume = new(22, "the login", ResponseTimeout * 2);
 
     public static readonly LinkMethod<ClaimRequest, ClaimAnswer> ChangeClaim = new(23, "a volume's claim", ResponseTimeout);
+    public static readonly LinkMethod<MemoryRequest, ImmutableArray<TeamShare>> ShareMemory = new(24, "a memory report", ResponseTimeout);
 
     // From the silo.
     public static readonly LinkNotice<SiloRoster> Roster = new(50);

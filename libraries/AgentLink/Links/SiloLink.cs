@@ -4,6 +4,7 @@ using MesosOrleans.Exec;
 using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
@@ -95,6 +96,9 @@ internal sealed class SiloLink(Uri address, LinkChannel channel, AgentReceivers 
 
     public Task<MachineWatch?> ReportMachine(SlaveId slave, Epoch epoch, MachineReport report) =>
         channel.Call(LinkProtocol.ReportMachine, new(slave, epoch, report));
+
+    public Task<ImmutableArray<TeamShare>> ShareMemory(SlaveId slave, Epoch epoch, ImmutableArray<TeamUse> uses) =>
+        channel.Call(LinkProtocol.ShareMemory, new(slave, epoch, uses));
 
     public Task<RouteUpdate?> PullRoutes(SlaveId slave, Epoch epoch, RoutePull pull, IRouteObserver observer)
     {

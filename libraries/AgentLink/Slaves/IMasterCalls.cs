@@ -1,7 +1,9 @@
+using System.Collections.Immutable;
 using MesosOrleans.Exec;
 using MesosOrleans.ExternalVolumes;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;
+using MesosOrleans.Quota;
 using MesosOrleans.Registrar;
 using MesosOrleans.Routing;
 using MesosOrleans.Sessions;
@@ -22,6 +24,8 @@ internal interface IMasterCalls
     Task<Receipt> Unregister(SlaveId slave, Epoch epoch);
 
     Task<MachineWatch?> ReportMachine(SlaveId slave, Epoch epoch, MachineReport report);
+
+    Task<ImmutableArray<TeamShare>> ShareMemory(SlaveId slave, Epoch epoch, ImmutableArray<TeamUse> uses);
 
     Task<RouteUpdate?> PullRoutes(SlaveId slave, Epoch epoch, RoutePull pull, IRouteObserver observer);
 

@@ -17,7 +17,7 @@ namespace MesosOrleans.Tests.Agent.Containerizers;
 /// </summary>
 internal sealed class ContainerScene : IAsyncDisposable
 {
-    private static readonly string[] Controllers = ["freezer", "cpu", "cpuacct", "memory", "pids", "devices"];
+    private static readonly string[] Controllers = ["freezer", "cpu", "cpuacct", "memory", "pids", "devices", "unified"];
 
     private readonly string _root = $"mesos_test_{Guid.NewGuid():N}";
     private readonly ConcurrentQueue<IContainer> _containers = [];
@@ -130,8 +130,12 @@ internal sealed class ContainerScene : IAsyncDisposable
         foreach (var container in _containers) await container.Ended;
         _spares.Dispose();
         Isolators.Dispose();
-        foreach (var controller in Controllers)
-            await CgroupStore.Destroy(Layout.RootOf(controller), Layout.RootOf(CgroupFreezerIsolator.Controller));
+        foreach (var layout in Layout.TeamsBeside().Select(team => Layout with { Team = team }).Append(Layout).ToList())
+        {
+            foreach (var controller in Controllers)
+                await CgroupStore.Destroy(layout.RootOf(controller), layout.RootOf(CgroupFreezerIsolator.Controller));
+        }
+
         _fetcher.Dispose();
         System.IO.Directory.Delete(Directory, recursive: true);
     }

@@ -35,6 +35,7 @@ public sealed class LinkAccessTests(GuardedCluster guarded)
             () => calls.Report(slave, Epoch.None, new(Guid.NewGuid(), 0, [])),
             () => calls.Unregister(slave, Epoch.None),
             () => calls.ReportMachine(slave, Epoch.None, new()),
+            () => calls.ShareMemory(slave, Epoch.None, []),
             () => calls.PullRoutes(slave, Epoch.None, new(default, [], false, []), null!),
             () => calls.AuthorizeExec(slave, new() { User = "root" }),
             () => calls.IsDriver(slave, new("f"), "pid", "source", key: null),

@@ -97,12 +97,18 @@ public sealed class TeamLimitTests
         var second = await _cluster.TryJob("kim", "second", Take(200), Burst);
         var above = await _cluster.TryJob("kim", "above", "true", "resourceLimits: {mem: 301},");
 
-        Assert.Contains("Memory limit exceeded", second.Errors, StringComparison.Ordinal);
+        Assert.True(second.Errors.Contains("Memory limit exceeded", StringComparison.Ordinal), $"{second}");
         Assert.Contains("is above the quota of role 'labs', 300", above.Errors, StringComparison.Ordinal);
         Assert.Equal("here", await _cluster.Exec("ada", "calm", "echo here"));
+
+        var holds = Quote(Take(220, "import time; time.sleep(100000)"));
+        var far = await Mesos.Try("job run -", "kim", $"{{id: far, cpus: 0.1, mem: 32, {On(B)}, {Burst} cmd: {holds} }}");
+        Assert.Contains("Memory limit exceeded", far.Errors, StringComparison.Ordinal);
+        Assert.Equal("held", await _cluster.Exec("kim", "first", "ls /dev/shm"));
         await Task.WhenAll(Stop("kim", "first"), Stop("ada", "calm"));
 
-        static string Take(int megabytes) => $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); print(\"held\")'";
+        static string Take(int megabytes, string then = "print(\"held\")") =>
+            $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); {then}'";
     }
 
     [Theory]
