@@ -50,7 +50,8 @@ internal sealed class TeamPorts(Ranges ofAgent, string folder)
         return _grants[name] = Parse(File.Exists(PathOf(name)) ? File.ReadAllText(PathOf(name)) : Ranges.Empty.ToString());
     }
 
-    private static (string Text, Ranges Ports) Parse(string text) => (text, Ranges.TryParse(text, out var ports, out _) ? ports : Ranges.Empty);
+    private static (string Text, Ranges Ports) Parse(string text) =>
+        (text, Ranges.TryParse(text, out var ports, out _) ? ports : Ranges.Empty);
 
     private string PathOf(string name) => Path.Combine(folder, name + ".ports");
 }

@@ -121,10 +121,11 @@ internal static class TaskFinder
     }
 
     /// <summary>A member sees only its team's group, and leaves that out of a name.</summary>
-    private static string InOnlyGroup(List<string> works, string name) =>
-        works.Where(work => work.Contains('/', StringComparison.Ordinal)).Select(work => work.Split('/')[0]).Distinct().ToList() is [var group]
-            ? $"{group}/{name}"
-            : name;
+    private static string InOnlyGroup(List<string> works, string name)
+    {
+        var groups = works.Where(work => work.Contains('/', StringComparison.Ordinal)).Select(work => work.Split('/')[0]);
+        return groups.Distinct().ToList() is [var group] ? $"{group}/{name}" : name;
+    }
 
     private static List<FoundTask>? ByNumber(StateDocument state, string text, string? framework) =>
         text.Contains('#') && OfWork(state, text, framework) is [.., var last] all ? Some(all.Where(one => one.IsLive)) ?? [last] : null;

@@ -25,7 +25,8 @@ internal sealed class MemoryPools
         // An agent's numbers must not spoil the sum.
         if (use.Used is not (>= 0 and < int.MaxValue)) use = use with { Used = 0 };
         pool.Put(agent, use, now);
-        return new(use.Cgroup, pool.Limit, Math.Max(0, pool.Used - use.Used), pool.Used > pool.Limit && pool.FurthestAbove() == (agent, use));
+        var mustShed = pool.Used > pool.Limit && pool.FurthestAbove() == (agent, use);
+        return new(use.Cgroup, pool.Limit, Math.Max(0, pool.Used - use.Used), mustShed);
     }
 
     private void Follow(ImmutableDictionary<string, RoleQuota> quotas)

@@ -5,6 +5,7 @@ using MesosOrleans.Api;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
 using MesosOrleans.Security;
+using MesosOrleans.Services.Definitions;
 
 namespace MesosOrleans.Silo.Security;
 
@@ -44,7 +45,7 @@ internal sealed class AccessView
     public SealingKey Key { get; }
 
     /// <summary>An adopted role may have a name that no group can have.</summary>
-    public StoredTeam? TeamWithGroup(string name) => MesosOrleans.Services.Definitions.ServiceIds.IsDnsLabel(name) ? TeamRules.Find(State, name) : null;
+    public StoredTeam? TeamWithGroup(string name) => ServiceIds.IsDnsLabel(name) ? TeamRules.Find(State, name) : null;
 
     public string? GroupOf(string? principal) =>
         _records.GetValueOrDefault(principal ?? "") is { Kind: StoredUser.Member, Roles: [var role] } user

@@ -1,5 +1,6 @@
 using MesosOrleans.Api;
 using MesosOrleans.Services;
+using MesosOrleans.Services.Definitions;
 using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
@@ -64,7 +65,7 @@ internal static class MarathonEndpoints
             "names", "GET /NAME has the full ID that the caller means by a name.",
             request => Task.FromResult(request.IsChange
                 ? throw request.NoRoute()
-                : ApiRequest.Json(new NameAnswer(MesosOrleans.Services.Definitions.ServiceIds.Join(request.Parts)))));
+                : ApiRequest.Json(new NameAnswer(ServiceIds.Join(request.Parts)))));
         app.MapWork("events", "Marathon's server-sent events. event_type=TYPE filters them.", request => new EventRoute(request).Answer());
         app.MapWork("info", "Describes the service scheduler as Marathon does.", InfoRoutes.Info);
         app.MapWork("leader", "The address of the leading silo.", InfoRoutes.Leader);

@@ -72,11 +72,11 @@ public sealed record ContainerizerLaunch
     internal uint? FirstId { get; init; }
 
     /// <summary>An extension: the cgroup of the container's team, as a path below the hierarchy.</summary>
-    [Id(110)]
+    [Id(88)]
     internal string? CgroupParent { get; init; }
 
     /// <summary>An extension: the limit of processes for a container that cannot be put into <see cref="CgroupParent"/>.</summary>
-    [Id(111)]
+    [Id(89)]
     internal uint? MaxProcesses { get; init; }
 
     /// <summary>An extension: how far the whole container may burst above its resources.</summary>

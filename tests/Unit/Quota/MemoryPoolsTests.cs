@@ -40,7 +40,8 @@ public sealed class MemoryPoolsTests
     }
 
     private static ImmutableDictionary<string, RoleQuota> QuotaOf(double mem) =>
-        ImmutableDictionary<string, RoleQuota>.Empty.Add("shop", new() { Limits = ImmutableDictionary<string, double>.Empty.Add("mem", mem) });
+        ImmutableDictionary<string, RoleQuota>.Empty
+            .Add("shop", new() { Limits = ImmutableDictionary<string, double>.Empty.Add("mem", mem) });
 
     private (double Elsewhere, bool MustShed) Report(string agent, double requested, double used)
     {
