@@ -285,7 +285,8 @@ internal sealed partial class ContainerRunsService(
         catch (Exception e)
         {
             LogStartFailed(log, run.Id.Value, run.Spec!.FrameworkId.Value, run.Spec.ExecutorId.Value, e.Message, e);
-            var message = $"The task could not be started: {e.Message}";
+            var lack = teams?.FindLack(run.Id) is { } cause ? $"; {cause}" : "";
+            var message = $"The task could not be started: {e.Message}{lack}";
             _ = End(run, new ContainerTermination(IsLimitation: true, message, TaskExit.Lost(message)), null);
         }
     }

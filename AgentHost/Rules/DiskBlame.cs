@@ -2,14 +2,19 @@ using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Teams;
 
-/// <summary>The bytes that a container of a team, or the sandbox that it has left, takes beyond its <c>disk</c> and its volumes.</summary>
-internal sealed record DiskExcess(string Team, ContainerId Container, string Sandbox, long Bytes, bool IsRunning);
+/// <summary>Bytes that a team takes beyond its <c>disk</c> and the sizes of its volumes.</summary>
+/// <param name="Team">The name of its cgroup.</param>
+/// <param name="Container">Set if a running container has written them.</param>
+/// <param name="Sandbox">Set if they lie in an ended sandbox. With neither, they lie in an idle volume.</param>
+/// <param name="Bytes">How many.</param>
+internal sealed record DiskExcess(string Team, ContainerId? Container, string? Sandbox, long Bytes);
 
 /// <summary>Makes a filling disk cost the team that takes most of it without having asked, before it costs any other.</summary>
 /// <param name="Deleted">Ended sandboxes that go now.</param>
-/// <param name="Killed">A container that ends now, or null.</param>
+/// <param name="Stopped">The team that must write no more, or null.</param>
+/// <param name="Killed">Its container that ends now, or null.</param>
 /// <param name="Excused">The bytes that do not count when the age of all sandboxes is limited.</param>
-internal sealed record DiskBlame(IReadOnlyList<DiskExcess> Deleted, DiskExcess? Killed, long Excused)
+internal sealed record DiskBlame(IReadOnlyList<string> Deleted, string? Stopped, DiskExcess? Killed, long Excused)
 {
     /// <param name="excesses">Of all teams.</param>
     /// <param name="free">The disk's free bytes.</param>
@@ -19,18 +24,21 @@ internal sealed record DiskBlame(IReadOnlyList<DiskExcess> Deleted, DiskExcess? 
         var largest = excesses.GroupBy(one => one.Team).MaxBy(team => team.Sum(one => one.Bytes));
         var own = largest?.OrderByDescending(one => one.Bytes).ToList() ?? [];
 
-        List<DiskExcess> deleted = [];
-        foreach (var ended in own.Where(one => !one.IsRunning))
+        List<string> deleted = [];
+        foreach (var ended in own.Where(one => one.Sandbox is not null))
         {
             if (free >= headroom) break;
 
-            deleted.Add(ended);
+            deleted.Add(ended.Sandbox!);
             free += ended.Bytes;
         }
 
         // A team that could not even double the free space has not filled the disk.
-        var running = own.FindAll(one => one.IsRunning);
-        var mustKill = free < headroom / 2 && running.Sum(one => one.Bytes) > Math.Max(free, headroom / 10);
-        return new(deleted, mustKill ? running[0] : null, own.Sum(one => one.Bytes));
+        var least = Math.Max(free, headroom / 10);
+        var lasting = own.FindAll(one => one.Sandbox is null);
+        var running = lasting.FindAll(one => one.Container is not null);
+        var isStopped = free < headroom / 2 && lasting.Sum(one => one.Bytes) > least;
+        var killed = isStopped && running.Sum(one => one.Bytes) > least ? running[0] : null;
+        return new(deleted, isStopped ? largest!.Key : null, killed, own.Sum(one => one.Bytes));
     }
 }

@@ -63,6 +63,9 @@ internal sealed class TeamCgroup : IDisposable
         return kinds.Sum(kind => (double)((ControlText.Of(stat, kind) ?? 0) >> 20));
     }
 
+    /// <summary>Whether too few processes are left for a launch, whose own have ended by now.</summary>
+    public bool IsFull() => ControlText.Number(CgroupStore.Read(_layout.RootOf(Processes), "pids.current")) + 8 > (ulong)MaxProcesses;
+
     public void LimitMemory(double megabytes)
     {
         if (megabytes == _megabytes) return;

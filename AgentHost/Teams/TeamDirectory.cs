@@ -22,9 +22,13 @@ internal sealed class TeamDirectory
     private readonly Lock _gate = new();
     private readonly string _folder;
 
+    /// <summary>Inside the walls, this leads to the task's sandbox.</summary>
+    private readonly string _home;
+
     public TeamDirectory(string workDirectory)
     {
         _folder = Path.Combine(new CheckpointLayout(workDirectory).Meta, "teams");
+        _home = Path.Combine(workDirectory, "home");
         foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + Suffix) : [])
         {
             var user = Path.GetFileNameWithoutExtension(file);
@@ -54,7 +58,7 @@ internal sealed class TeamDirectory
     /// <summary>Copies of the machine's <c>passwd</c> and <c>group</c> with the team in them. Many programs look their user up.</summary>
     public (string Copy, string Original)[] AccountFilesOf(TeamIdentity team) =>
     [
-        Extend("/etc/passwd", team, $"{team.User}:x:{team.FirstId}:{team.FirstId}::/nonexistent:/bin/sh"),
+        Extend("/etc/passwd", team, $"{team.User}:x:{team.FirstId}:{team.FirstId}::{_home}:/bin/sh"),
         Extend("/etc/group", team, $"{team.User}:x:{team.FirstId}:"),
     ];
 

@@ -1,5 +1,4 @@
 using MesosOrleans.AgentHost.Sandboxes;
-using MesosOrleans.AgentHost.Volumes;
 using MesosOrleans.FileTrees;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
@@ -16,10 +15,10 @@ internal sealed record DiskState(long Total, long Free, long Headroom, long Byte
 /// <summary>Measures what a team's container has written to the agent's disk.</summary>
 internal sealed class TeamDiskMeter(TeamDiskSettings settings)
 {
-    private readonly VolumeLayout _volumes = new(settings.WorkDirectory);
-
     public static long Measure(string directory, long bytesPerFile) =>
         (long)Containerizers.Isolators.DiskUsageStore.Of(directory, (ulong)bytesPerFile);
+
+    public static long BytesOf(Resources resources) => (long)(ResourceLimits.Request(resources, "disk") * (1 << 20));
 
     public static long AllowedBytesOf(TeamContainer container) => BytesOf(container.Resources.Where(entry => !entry.IsVolume));
 
@@ -39,23 +38,13 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
         return Math.Max(0, Measure(container.Sandbox, bytesPerFile) - logs) + Measure(bundle, bytesPerFile);
     }
 
-    /// <param name="container">Holds the volumes.</param>
-    /// <param name="disk">The present state.</param>
-    /// <param name="counted">A shared volume counts once.</param>
-    public long ExcessOfVolumes(TeamContainer container, DiskState disk, HashSet<string> counted)
-    {
-        var onRootDisk = container.Resources.Volumes.List.Where(one => one.Disk is { Source: null, Volume.Mode: not VolumeMode.Ro });
-        return onRootDisk.Where(volume => counted.Add(_volumes.DirectoryOf(volume)))
-            .Sum(volume => Math.Max(0, Measure(_volumes.DirectoryOf(volume), disk.BytesPerFile) - BytesOf(Resources.Of(volume))));
-    }
-
-    private static long BytesOf(Resources resources) => (long)(ResourceLimits.Request(resources, "disk") * (1 << 20));
-
     private static long LogBytesIn(string sandbox)
     {
         try
         {
-            return Directory.EnumerateFiles(sandbox, "std*").Sum(path => (long)(FileStatusStore.Of(path)?.AllocatedBytes ?? 0));
+            var logs = Directory.EnumerateFiles(sandbox, "std*")
+                .Where(path => Path.GetFileName(path).Split('.')[0] is "stdout" or "stderr");
+            return logs.Sum(path => (long)(FileStatusStore.Of(path)?.AllocatedBytes ?? 0));
         }
         catch (IOException)
         {

@@ -6,8 +6,8 @@ namespace MesosOrleans.AgentHost.Teams;
 
 /// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskBlame"/>.</summary>
 internal sealed class TeamDiskService(
-    TeamLimits teams, TeamDiskMeter meter, TeamDiskSettings settings, ContainerRunsService runs, IGarbageCollector collector,
-    TimeProvider time) : BackgroundService
+    TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, TeamDiskSettings settings, ContainerRunsService runs,
+    IGarbageCollector collector, TimeProvider time) : BackgroundService
 {
     private const int LargeSandboxBytes = 1 << 20, MaxSandboxes = 4096;
 
@@ -38,7 +38,7 @@ internal sealed class TeamDiskService(
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             // A large sandbox may take seconds to measure.
-            if (teams.Running.Any() || !teams.Ended.IsEmpty)
+            if (teams.Running.Any() || !teams.Ended.IsEmpty || volumes.Stopped is not null)
                 await Task.Factory.StartNew(TryLook, stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
     }
@@ -53,10 +53,11 @@ internal sealed class TeamDiskService(
 
         _ended = [.. _ended.Where(one => Directory.Exists(one.Sandbox)).OrderByDescending(one => one.Bytes).Take(MaxSandboxes)];
         var blame = DiskBlame.Of([.. MeasureRunning(disk), .. _ended], disk.Free, disk.Headroom);
-        foreach (var sandbox in blame.Deleted) collector.Schedule(sandbox.Sandbox, DateTimeOffset.UnixEpoch);
-        if (blame.Killed is { } killed)
+        foreach (var sandbox in blame.Deleted) collector.Schedule(sandbox, DateTimeOffset.UnixEpoch);
+        volumes.Stopped = blame.Stopped;
+        if (blame.Killed is { Container: { } container } killed)
         {
-            runs.Limit(killed.Container, string.Create(
+            runs.Limit(container, string.Create(
                 CultureInfo.InvariantCulture,
                 $"Disk usage is {killed.Bytes / 1024}KB above its disk and volumes, and the agent's disk is {used:0%} full: ask for more"));
         }
@@ -70,8 +71,9 @@ internal sealed class TeamDiskService(
         var known = _ended.Count;
         while (teams.Ended.TryDequeue(out var container))
         {
+            volumes.Note(container);
             if (TeamDiskMeter.Measure(container.Sandbox, disk.BytesPerFile) is >= LargeSandboxBytes and var bytes)
-                _ended.Add(new(container.Mark.Cgroup, container.Id, container.Sandbox, bytes, IsRunning: false));
+                _ended.Add(new(container.Mark.Cgroup, Container: null, container.Sandbox, bytes));
         }
 
         return _ended.Count > known;
@@ -79,17 +81,22 @@ internal sealed class TeamDiskService(
 
     private IEnumerable<DiskExcess> MeasureRunning(DiskState disk)
     {
-        HashSet<string> volumes = [];
-        foreach (var container in teams.Running)
+        var running = teams.Running.Select(container => (Container: container, Volumes: volumes.Note(container))).ToList();
+        var overfull = volumes.Measure(disk);
+        foreach (var (container, own) in running)
         {
             var (bytes, allowed) = (meter.OwnBytesOf(container, bytesPerFile: 0), TeamDiskMeter.AllowedBytesOf(container));
             if (allowed > 0 && bytes > allowed && !container.Mark.RunsGroups)
                 runs.Limit(container.Id, $"Disk usage ({bytes / 1024}KB) exceeds quota ({allowed / 1024}KB)");
 
             if (disk.BytesPerFile > 0) bytes = meter.OwnBytesOf(container, disk.BytesPerFile);
-            var excess = Math.Max(0, bytes - allowed) + (disk.Free < disk.Headroom ? meter.ExcessOfVolumes(container, disk, volumes) : 0);
-            yield return new(container.Mark.Cgroup, container.Id, container.Sandbox, excess, IsRunning: true);
+
+            // A shared volume counts once.
+            var ofVolumes = own.Sum(directory => overfull.Remove(directory, out var volume) ? volume.Bytes : 0);
+            yield return new(container.Mark.Cgroup, container.Id, Sandbox: null, Math.Max(0, bytes - allowed) + ofVolumes);
         }
+
+        foreach (var idle in overfull.Values) yield return idle;
     }
 }
 

@@ -127,6 +127,18 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         }
     }
 
+    /// <summary>Why the container cannot start a process, or null.</summary>
+    public string? FindLack(ContainerId id)
+    {
+        if (!_containers.TryGetValue(id, out var container)) return null;
+
+        lock (_gate)
+        {
+            var isFull = _cgroups[container.Mark.Cgroup].IsFull();
+            return isFull ? $"its team has used up its {maxProcesses} processes and threads on this agent (--max_team_processes)" : null;
+        }
+    }
+
     public void Publish(Ranges published)
     {
         lock (_gate)
@@ -159,8 +171,8 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         foreach (var cgroup in _cgroups.Values) cgroup.Dispose();
     }
 
-    /// <summary>A Unix user may have several roles, each with a quota.</summary>
-    private static string NameOf(ContainerSpec spec) => $"{spec.User}.{TeamUse.KeyOf(spec.Request!.Role)}";
+    /// <summary>A Unix user may have several roles, each with a quota. All tasks can list the cgroups, so this names neither.</summary>
+    private static string NameOf(ContainerSpec spec) => $"{spec.Team!.FirstId}.{TeamUse.KeyOf(spec.Request!.Role)}";
 
     private ContainerSpec Admit(ContainerSpec spec)
     {

@@ -52,8 +52,6 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, VolumeHandove
                 {
                     mounts = [.. claims.Select(claim => Link(claim, user)).OfType<Volume>()];
                     handedOver = user is null ? [] : [.. claims.Where(claim => claim.Use.TakesFiles)];
-                    handedOver.ForEach(claim =>
-                        claim.HasCompany = Holders(claim.Use.Directory).Any(one => one.Use.IsOfGroup && one != claim));
                     _changingOwner.UnionWith(handedOver.Select(claim => claim.Use.Directory));
                     break;
                 }
@@ -194,7 +192,7 @@ internal sealed partial class VolumeAttachments(VolumeLinks links, VolumeHandove
     {
         try
         {
-            await handover.Give(claim.Use.Directory, user, claim.HasCompany);
+            await handover.Give(claim.Use.Directory, user, claim.Use.IsOfGroup || claim.Use.IsOfHolder);
         }
         catch (IOException e)
         {
@@ -224,7 +222,4 @@ internal sealed class VolumeClaim(SandboxPath sandbox, VolumeUse use)
     public VolumeUse Use => use;
 
     public bool IsAttached { get; set; }
-
-    /// <summary>Other tasks of its group had the volume when it was attached.</summary>
-    public bool HasCompany { get; set; }
 }

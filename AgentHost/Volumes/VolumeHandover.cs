@@ -17,14 +17,15 @@ internal sealed class VolumeHandover(string workDirectory)
 
     /// <param name="volume">Its directory.</param>
     /// <param name="user">Who gets it.</param>
-    /// <param name="hasCompany">Other tasks use the volume, so the owners that their containers have chosen must stay.</param>
+    /// <param name="isOfGroup">The volume is shared, so the owners that the team's containers have chosen must stay.</param>
     /// <exception cref="IOException">The system refuses. A later call continues.</exception>
-    public async Task Give(string volume, UserAccount user, bool hasCompany)
+    public async Task Give(string volume, UserAccount user, bool isOfGroup)
     {
         var takesRoots = user.UserId != 0 && _usedByRoot.Contains(volume);
         var ownRange = user.KeepsOwners ? user.Team!.FirstId : (uint?)null;
         var formerRange = _usedByTeam.Find(volume);
-        var takenRange = formerRange == ownRange || hasCompany ? null : formerRange;
+        var keptRange = isOfGroup ? user.Team?.FirstId : ownRange;
+        var takenRange = formerRange == keptRange ? null : formerRange;
         var takesOthers = takesRoots || takenRange is not null;
         if (takesOthers || !user.MayKeep(volume))
         {

@@ -26,6 +26,7 @@ internal readonly record struct VolumeLayout(string WorkDirectory)
         var uses = !task.Resources.HasDetails || task.Isolation == GroupIsolation.Container
             ? []
             : UsesOf(task.Resources, task.TaskId, task.Executor?.Type is ExecutorType.Default ? GroupPlace.Of(task.TaskId) : "");
+        if (task.Setup is { IsHolder: true }) uses = [.. uses.Select(use => use with { IsOfHolder = true })];
         if (task.Setup is not { Mounts.IsEmpty: false } setup) return uses;
 
         // A containerizer may have to create the data's directory, so only its mounts are read-only.

@@ -21,6 +21,9 @@ internal sealed record VolumeUse(string Id, string Directory, string Place)
     /// <summary>All work that mounts a group's volume has one user. If that user changes, the first task to start gets the files.</summary>
     public bool IsOfGroup { get; init; }
 
+    /// <summary>The task holds a group's volume, and does not use its files.</summary>
+    public bool IsOfHolder { get; init; }
+
     public bool TakesFiles => !IsShared || IsOfGroup;
 
     /// <summary>The container of an image cannot write, although its containerizer can.</summary>

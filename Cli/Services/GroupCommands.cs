@@ -1,4 +1,5 @@
 using System.Net;
+using MesosOrleans.Api;
 using MesosOrleans.Cli.Transport;
 using MesosOrleans.Http;
 
@@ -32,6 +33,16 @@ internal static class GroupCommands
 
     public static Task Stop(ServiceSession session, WorkGroup group) =>
         throw CliException.Refusal(RefusalCodes.Invalid, $"'{group.Name}' is a group; add --group to delete all its services and jobs");
+
+    /// <summary>A project may have its team's name, and its removal must not take the team's other work by surprise.</summary>
+    public static async Task ProtectTeam(ServiceSession session)
+    {
+        if (session.Master.Credential is null || session.Values.Get(ServiceCommands.Force)) return;
+        if (!(await session.Read<NameAnswer>($"names/{session.Name}")).IsTeam) return;
+
+        throw CliException.Refusal(
+            RefusalCodes.Conflict, $"'{session.Work}' is the group of your whole team: add --force to remove all of its work");
+    }
 
     /// <summary>Returns null if the name is of the expected kind or of none. It throws for a job in place of a service, and back.</summary>
     private static async Task<WorkGroup?> FindGroupInstead(ServiceSession session, string kind, string name)

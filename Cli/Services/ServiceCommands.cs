@@ -267,6 +267,8 @@ internal static class ServiceCommands
     private static async Task Stop(ServiceSession session)
     {
         var isGroup = session.Values.Get(Group);
+        if (isGroup) await GroupCommands.ProtectTeam(session);
+
         var services = isGroup
             ? (await session.Read<ServiceList>("services")).Services
                 .Where(one => one.Id.StartsWith($"/{session.Name}/", StringComparison.Ordinal)).ToArray()

@@ -7,12 +7,12 @@ internal static class SandboxAccess
 {
     /// <summary>Nothing is changed for root and for the owner. The owner stays: the agent judges by it who may read the sandbox.</summary>
     /// <exception cref="ContainerizerException">The file system has no access control lists.</exception>
-    public static void Admit(string directory, uint uid)
+    public static void Admit(string directory, uint uid, params uint[] readers)
     {
-        if (uid == 0 || FileOwner.Of(directory).Uid == uid) return;
+        if (readers is [] && (uid == 0 || FileOwner.Of(directory).Uid == uid)) return;
         try
         {
-            AccessControlList.Admit(directory, uid, AccessControlList.All);
+            AccessControlList.Admit(directory, uid, AccessControlList.All, readers);
         }
         catch (IOException e)
         {

@@ -40,7 +40,7 @@ internal static class BundleStore
                 plan = plan with { Hostname = File.ReadAllText(network + "/hostname").TrimEnd() };
             var (user, home) = AccountText.Find(plan.User ?? image.User, TextOf(root, "etc/passwd"), TextOf(root, "etc/group"));
             var outside = OutsideIdOf(user, plan.Ids);
-            SandboxAccess.Admit(plan.Directory, outside);
+            SandboxAccess.Admit(plan.Directory, outside, ReadersOf(root, plan.Ids));
             VolumeOwnership.Give(plan, outside);
             var spec = OciSpecRules.Of(plan, new OciSurroundings
             {
@@ -123,6 +123,17 @@ internal static class BundleStore
         {
             Remove(bundle);
         }
+    }
+
+    /// <summary>An entry point that starts as root may change to any of the image's users, who needs the sandbox too.</summary>
+    private static uint[] ReadersOf(string root, Linux.TeamIds? ids)
+    {
+        const int MaxReaders = 100;
+        if (ids is null) return [];
+
+        var numbers = TextOf(root, "etc/passwd").Split('\n').Select(line => line.Split(':').ElementAtOrDefault(2));
+        var outside = numbers.Select(text => uint.TryParse(text, out var id) && id > 0 ? ids.OutsideUser(id) : null);
+        return [.. outside.OfType<uint>().TakeLast(MaxReaders)];
     }
 
     private static uint OutsideIdOf(OciUser user, Linux.TeamIds? ids)

@@ -47,7 +47,7 @@ internal static class AgentFlags
     internal static readonly Flag<ImmutableArray<string>?> SharedPaths = Flag.OptionalValue(
         "shared_paths", new FlagKind<ImmutableArray<string>>(
             "DIRS", "full paths with commas, for example /tmp/sockets", text => [.. text.Split(',').Select(FullPath)]),
-        "Directories in /tmp, /var/tmp or /dev/shm that teams' tasks share with the machine. They have their own otherwise.");
+        "Directories in /tmp, /var/tmp, /dev/shm or /run/lock that teams' tasks share with the machine. They have their own otherwise.");
 
     internal static readonly Flag<string?> Adopt = Flag.Optional("adopt", FlagKinds.Path,
         "Work directory of a stopped Mesos agent. This agent takes over its reservations and volumes once, and leaves the data there.");

@@ -47,9 +47,13 @@ internal sealed class AccessView
     /// <summary>An adopted role may have a name that no group can have.</summary>
     public StoredTeam? TeamWithGroup(string name) => ServiceIds.IsDnsLabel(name) ? TeamRules.Find(State, name) : null;
 
-    public string? GroupOf(string? principal) =>
-        _records.GetValueOrDefault(principal ?? "") is { Kind: StoredUser.Member, Roles: [var role] } user
-        && TeamWithGroup(role)?.Includes(user.Roles, user.UnixUsers) == true ? role : null;
+    public string? GroupOf(string? principal)
+    {
+        if (_records.GetValueOrDefault(principal ?? "") is not { Kind: StoredUser.Member } user) return null;
+
+        var team = user.Roles.Select(TeamNames.FirstPartOf).Distinct().ToList() is [var role] ? TeamWithGroup(role) : null;
+        return team is not null && user.UnixUsers.Contains(team.UnixUser) ? team.Name : null;
+    }
 
     /// <summary>The key under which the registry keeps the access records.</summary>
     public string RecordKey { get; }

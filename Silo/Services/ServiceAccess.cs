@@ -48,13 +48,15 @@ internal sealed class ServiceAccess(
     /// <summary>The group in which a member's names are resolved. Null for everybody who is not in exactly one team.</summary>
     public string? GroupOf(string? principal) => identity?.View.GroupOf(principal);
 
-    public string? NameRefusal(string? principal, string id)
+    public bool IsGroupOfTeam(string id) => identity?.View.TeamWithGroup(id.TrimStart('/')) is not null;
+
+    public string? NameRefusal(string? principal, string id, TaskTemplate task)
     {
         if (identity?.View.TeamWithGroup(TeamNames.FirstPartOf(id)) is not { } team) return null;
-        if (ServiceIds.Parent(id) == ServiceIds.Root) return $"{id} is the group of a team: choose another name.";
+        if (IsGroupOfTeam(id)) return $"{id} is the group of a team: choose another name.";
 
-        var isOfTeam = Owns(principal, new() { User = team.UnixUser, Role = team.Name });
-        return isOfTeam ? null : $"/{team.Name} is the group of another team: choose a name outside it.";
+        var mayEnter = TeamNames.FirstPartOf(task.Role) == team.Name || Owns(principal, task: null);
+        return mayEnter ? null : $"/{team.Name} is the group of another team: choose a name outside it.";
     }
 
     public string? ValidateRole(string role) => FrameworkValidation.JudgeRole(role, settings);

@@ -44,4 +44,5 @@ internal sealed record TeamAnswer(string Name, string UnixUser, uint FirstId)
 }
 
 /// <param name="Id">With a slash at its start.</param>
-internal sealed record NameAnswer(string Id);
+/// <param name="IsTeam">It is the group of the caller's team.</param>
+internal sealed record NameAnswer(string Id, bool IsTeam);

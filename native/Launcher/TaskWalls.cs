@@ -9,11 +9,14 @@ namespace MesosOrleans.Launcher;
 /// </summary>
 internal sealed class TaskWalls(LauncherArguments arguments, FileCredentials user)
 {
-    private const string SharedMemory = "/dev/shm", MessageQueues = "/dev/mqueue";
+    private const string MessageQueues = "/dev/mqueue";
     private const UnixFileMode ForAllWithStickyBit = (UnixFileMode)0b1_111_111_111;
 
     /// <summary>In the sandbox, temporary files are counted and collected with the task's others.</summary>
     private static readonly (string Path, string InSandbox)[] OnDisk = [("/tmp", ".tmp"), ("/var/tmp", ".var-tmp")];
+
+    /// <summary>Their pages count as the task's memory.</summary>
+    private static readonly string[] InMemory = ["/dev/shm", "/run/lock"];
 
     /// <summary>At one path, a later kind covers an earlier one.</summary>
     private enum Kind
@@ -23,7 +26,7 @@ internal sealed class TaskWalls(LauncherArguments arguments, FileCredentials use
         Hidden,
     }
 
-    public static IEnumerable<string> TemporaryPaths => [OnDisk[0].Path, OnDisk[1].Path, SharedMemory];
+    public static IEnumerable<string> TemporaryPaths => [OnDisk[0].Path, OnDisk[1].Path, .. InMemory];
 
     /// <param name="ofParent">The mounts of the parent's <see cref="TemporaryPaths"/>, or none for a task without a parent.</param>
     /// <exception cref="IOException">A mount has failed.</exception>
@@ -35,7 +38,7 @@ internal sealed class TaskWalls(LauncherArguments arguments, FileCredentials use
         // All sources are opened before a mount can cover one.
         var steps = TemporarySteps(sandbox, ofParent);
         steps.AddRange(arguments.Kept.ConvertAll(path => KeepStep(sandbox, path)));
-        steps.AddRange(arguments.Hidden.ConvertAll(path => new Step(Kind.Hidden, path, Cover)));
+        steps.AddRange(arguments.Hidden.ConvertAll(path => new Step(Kind.Hidden, path, target => Cover(target, path, home))));
         steps.Sort((one, other) => one.Rank.CompareTo(other.Rank));
         foreach (var step in steps)
         {
@@ -73,8 +76,7 @@ internal sealed class TaskWalls(LauncherArguments arguments, FileCredentials use
             steps.Add(new(Kind.Temporary, path, target => BindOnce(source, target)));
         }
 
-        // Its pages count as the task's memory.
-        steps.Add(new(Kind.Temporary, SharedMemory, target => MountCalls.MountTmpfs(target.ProcPath, "mode=1777")));
+        foreach (var path in InMemory) steps.Add(new(Kind.Temporary, path, target => MountCalls.MountTmpfs(target.ProcPath, "mode=1777")));
         return steps;
 
         static PathHandle CreateTemporary(PathHandle sandbox, string name)
@@ -89,7 +91,12 @@ internal sealed class TaskWalls(LauncherArguments arguments, FileCredentials use
         }
     }
 
-    private void Cover(PathHandle target) => MountCalls.MountTmpfs(target.ProcPath, "mode=755,size=64k,uid=" + user.UserId);
+    /// <summary>The first hidden directory gets the link that the team's entry in <c>passwd</c> names as its home.</summary>
+    private void Cover(PathHandle target, string path, string home)
+    {
+        MountCalls.MountTmpfs(target.ProcPath, "mode=755,size=64k,uid=" + user.UserId);
+        if (path == arguments.Hidden[0]) File.CreateSymbolicLink(path + "/home", home);
+    }
 
     /// <summary>Returns null for a place that the machine lacks, or that the user could not reach anyway.</summary>
     private PathHandle? OpenTarget(PathHandle sandbox, Step step)

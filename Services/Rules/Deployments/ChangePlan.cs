@@ -177,7 +177,7 @@ internal sealed class ChangePlan
         _ when !ReferenceEquals(_edits[edit.Id], edit) => Refusals.Invalid("/id", $"{edit.Id} is named twice."),
         { After: null } => null,
         { After.IsRecovered: true } when Reverts is null => Refusals.Invalid("/cmd", $"{edit.Id}: {RecoveredDefinitions.Advice}"),
-        { Before: null } when Reverts is null && _access.NameRefusal(Change.Principal, edit.Id) is { } taken =>
+        { Before: null } when Reverts is null && _access.NameRefusal(Change.Principal, edit.Id, edit.After.Task) is { } taken =>
             Refusals.Invalid("/id", taken),
         { Before: null } when ServiceIds.Lineage(edit.Id).Skip(1).Concat(Below(edit.Id)).FirstOrDefault(Remains) is { } other =>
             Refusals.Invalid("/id", $"{edit.Id} conflicts with {NameOf(other)}, because a service cannot also be a group."),

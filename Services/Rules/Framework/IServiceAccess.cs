@@ -22,7 +22,7 @@ internal interface IServiceAccess
     bool Owns(string? principal, TaskTemplate? task) => Refusal(principal, task ?? new(), hasVolumes: false) is null;
 
     /// <summary>Why the principal may not give new work this absolute ID, or null.</summary>
-    string? NameRefusal(string? principal, string id) => null;
+    string? NameRefusal(string? principal, string id, TaskTemplate task) => null;
 
     /// <summary>Whether the principal may see such work.</summary>
     bool Shows(string? principal, TaskTemplate task) => true;

@@ -19,7 +19,8 @@ internal sealed class TaskSetups(ServiceTable table, string defaultUser)
     {
         OwnerChanges.Launched(work);
         var task = work.Task;
-        if (!task.NeedsSetup && !WantsNames(work)) return built;
+        var isHolder = table.Services.GetValueOrDefault(work.Id) is { } service && GroupVolumes.IsHolder(service.Definition);
+        if (!task.NeedsSetup && !WantsNames(work) && !isHolder) return built;
 
         var setup = new TaskSetup
         {
@@ -30,8 +31,9 @@ internal sealed class TaskSetups(ServiceTable table, string defaultUser)
             Hosts = WantsNames(work) ? HostsOf(work) : null,
             Tunnel = task.Ports is [.., { IsTunnel: true }] ? new(work.Id, built.TaskId.Value, placement.HostPorts[^1]!.Value) : null,
             Mounts = [.. Volumes.MountsOf(work)],
+            IsHolder = isHolder,
         };
-        return setup is { IsRequired: false, Hosts: null } ? built : built with { Setup = setup };
+        return setup is { IsRequired: false, Hosts: null, IsHolder: false } ? built : built with { Setup = setup };
     }
 
     private static string NameOf(string id) => id[(id.LastIndexOf('/') + 1)..];

@@ -73,7 +73,8 @@ internal sealed class JobRequests(JobBook book, JobGraph graph, SchedulerState s
         if (job is not null && access.RefusalForStored(change.Principal, job.Definition.Task, hasVolumes: false) is { } stored)
             return stored;
         if (change.Definition is { } next && access.Refusal(change.Principal, next.Task, hasVolumes: false) is { } given) return given;
-        if (job is null && access.NameRefusal(change.Principal, ServiceIds.Root + change.Id) is { } taken) return taken;
+        if (job is null && access.NameRefusal(change.Principal, ServiceIds.Root + change.Id, change.Definition!.Task) is { } taken)
+            return taken;
 
         return launched is null ? null : access.LaunchError(launched.Task);
     }

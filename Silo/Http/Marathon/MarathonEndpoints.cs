@@ -1,6 +1,4 @@
-using MesosOrleans.Api;
 using MesosOrleans.Services;
-using MesosOrleans.Services.Definitions;
 using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Security.Http;
 using MesosOrleans.Silo.Services;
@@ -61,11 +59,7 @@ internal static class MarathonEndpoints
         app.MapV2(
             "claims", ResourceRights.OwnWork,
             "Who holds each external volume: GET, and DELETE with name=PLUGIN/VOLUME and agent_id=ID.", ClaimRoutes.Answer);
-        app.MapWork(
-            "names", "GET /NAME has the full ID that the caller means by a name.",
-            request => Task.FromResult(request.IsChange
-                ? throw request.NoRoute()
-                : ApiRequest.Json(new NameAnswer(ServiceIds.Join(request.Parts)))));
+        app.MapWork("names", "GET /NAME has the full ID that the caller means by a name.", NameScope.Answer);
         app.MapWork("events", "Marathon's server-sent events. event_type=TYPE filters them.", request => new EventRoute(request).Answer());
         app.MapWork("info", "Describes the service scheduler as Marathon does.", InfoRoutes.Info);
         app.MapWork("leader", "The address of the leading silo.", InfoRoutes.Leader);

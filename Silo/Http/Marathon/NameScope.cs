@@ -1,4 +1,6 @@
+using MesosOrleans.Api;
 using MesosOrleans.Services.Definitions;
+using MesosOrleans.Silo.Http.Api;
 using MesosOrleans.Silo.Services;
 
 namespace MesosOrleans.Silo.Http.Marathon;
@@ -23,6 +25,15 @@ internal sealed class NameScope(MarathonRequest request, string resource, string
     /// <summary>Returns null for a principal that is in no team.</summary>
     public static NameScope? Of(MarathonRequest request, string resource) =>
         request.Service<ServiceAccess>().GroupOf(request.Principal) is { } team ? new(request, resource, team) : null;
+
+    /// <summary>Serves <c>/v2/names</c>, whose path has been qualified by now.</summary>
+    public static Task<IResult> Answer(MarathonRequest request)
+    {
+        if (request.IsChange) throw request.NoRoute();
+
+        var isTeam = request.Parts is [var name] && name == request.Service<ServiceAccess>().GroupOf(request.Principal);
+        return Task.FromResult(ApiRequest.Json(new NameAnswer(ServiceIds.Join(request.Parts), isTeam)));
+    }
 
     public async Task<string[]> QualifyPath() => PathHasName && await Qualify(WrittenId) != WrittenId ? [team, .. _written] : _written;
 

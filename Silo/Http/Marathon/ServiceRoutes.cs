@@ -4,6 +4,8 @@ using MesosOrleans.Services;
 using MesosOrleans.Services.Definitions;
 using MesosOrleans.Silo.Http.Jobs;
 using MesosOrleans.Silo.Routes;
+using MesosOrleans.Silo.Services;
+
 using static MesosOrleans.Services.Definitions.MarathonJson;
 using static MesosOrleans.Silo.Http.Api.ApiRequest;
 using static MesosOrleans.Silo.Http.Marathon.MarathonRequest;
@@ -27,6 +29,15 @@ internal sealed class ServiceRoutes(MarathonRequest request)
     /// <summary>Marathon's GET of one app wraps it.</summary>
     private static JsonNode? Unwrap(JsonNode? body) =>
         body is JsonObject { Count: 1 } answer && answer["app"] is JsonObject app ? app.DeepClone() : body;
+
+    private void RefuseGroupOfTeam(string group)
+    {
+        if (request.Service<ServiceAccess>().IsGroupOfTeam(group))
+        {
+            throw MarathonException.Invalid(
+                ("/", $"{group} is the group of a whole team, so --prune would remove its other projects too: remove work by name"));
+        }
+    }
 
     private async Task<IResult> Show(string id)
     {
@@ -68,6 +79,7 @@ internal sealed class ServiceRoutes(MarathonRequest request)
             await jobs.Validate(change);
             var looksForOmitted = group != ServiceIds.Root && (prunes || dryRun);
             var omitted = looksForOmitted ? await OmittedWork.Find(request, group, change, jobs) : OmittedWork.None;
+            if (prunes && omitted.Reminders().Any()) RefuseGroupOfTeam(group);
             removed = prunes ? omitted : OmittedWork.None;
             var dependencies = await GroupDependencies.Read(request, change, jobs);
             change = jobs.AddTo(change);

@@ -53,11 +53,21 @@ internal sealed class TeamRoutes(
             throw new ApiException(422, $"'{name}' cannot name the team's group: use a-z, 0-9 and '-'");
 
         TeamRules.Add(before.State, name, wanted.UnixUser, request.Now).OrThrow();
+        await DemandFreeGroup(name);
         if ((wanted.Guarantees ?? wanted.Limits) is not null) await SetQuota(wanted);
 
         var view = await store.Change(state => TeamRules.Add(state, name, wanted.UnixUser, request.Now).OrThrow());
         await request.Publish($"Added the team {name}.");
         return await Describe(view, name);
+    }
+
+    private async Task DemandFreeGroup(string name)
+    {
+        var services = (await grains.Services().ReadAll()).Services.Select(one => (one.Definition.Id, one.Definition.Task.Role));
+        var jobs = (await grains.Services().ReadAllJobs()).Select(one => (one.Definition.Id, one.Definition.Task.Role));
+        var inside = services.Concat(jobs).Where(work => TeamNames.FirstPartOf(work.Id) == name);
+        if (inside.FirstOrDefault(work => TeamNames.FirstPartOf(work.Role) != name || work.Id == $"/{name}") is ({ } id, var role))
+            throw new ApiException(409, $"{id} of role '{role}' is in the way of the team's group: remove it, or choose another name");
     }
 
     private async Task SetQuota(TeamRequest wanted)

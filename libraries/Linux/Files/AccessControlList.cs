@@ -6,18 +6,20 @@ namespace MesosOrleans.FileTrees;
 /// <summary>Writes POSIX access control lists.</summary>
 internal static partial class AccessControlList
 {
-    public const ushort Search = 1, All = 7;
+    public const ushort Search = 1, Read = 5, All = 7;
 
     private const uint Version = 2, Nobody = uint.MaxValue;
     private const ushort Owner = 1, User = 2, Group = 4, Mask = 16, Others = 32;
     private const int HeaderBytes = 4, EntryBytes = 8;
 
-    /// <summary>Leaves a directory to its owner and one further user.</summary>
+    /// <summary>Leaves a directory to its owner and one further user, and lets some others read it.</summary>
     /// <exception cref="IOException">The file system has no such lists.</exception>
-    public static void Admit(string directory, uint uid, ushort rights)
+    public static void Admit(string directory, uint uid, ushort rights, params uint[] readers)
     {
+        // The kernel wants the users in the order of their numbers.
+        var users = readers.Append(uid).Distinct().Order().Select(id => (User, id == uid ? rights : Read, id));
         (ushort Tag, ushort Rights, uint Id)[] entries =
-            [(Owner, All, Nobody), (User, rights, uid), (Group, 0, Nobody), (Mask, rights, Nobody), (Others, 0, Nobody)];
+            [(Owner, All, Nobody), .. users, (Group, 0, Nobody), (Mask, rights, Nobody), (Others, 0, Nobody)];
         var list = new byte[HeaderBytes + (EntryBytes * entries.Length)];
         BinaryPrimitives.WriteUInt32LittleEndian(list, Version);
         for (var i = 0; i < entries.Length; i++)

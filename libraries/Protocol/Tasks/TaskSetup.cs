@@ -33,6 +33,10 @@ internal sealed record TaskSetup
     [Id(7)]
     public VolumeHelper? Helper { get; init; }
 
+    /// <summary>The task only holds its volume for the work of a group, whose images choose the owners of the files.</summary>
+    [Id(8)]
+    public bool IsHolder { get; init; }
+
     /// <summary>Whether the task must not start on an agent that would ignore this.</summary>
     public bool IsRequired => Files.Length + Templates.Length + Prefixes.Length + Mounts.Length > 0
         || Tunnel is not null || Helper is not null || Hosts is { IsRequired: true };

@@ -112,7 +112,7 @@ public sealed class TeamLimitTests
     }
 
     [Theory]
-    [InlineData("sandbox", "big", "")]
+    [InlineData("sandbox", "stdlib.tar", "")]
     [InlineData("tmp", "/tmp/big", "")]
     [InlineData("layer", "/big", InImage)]
     public async Task A_task_that_writes_more_than_its_disk_fails_and_its_logs_do_not_count(string name, string file, string fields)
@@ -142,6 +142,19 @@ public sealed class TeamLimitTests
         Assert.Equal("precious", await Mesos.Run("logs result", "ada"));
         Assert.Equal("1000000", await _cluster.Exec("ada", "neighbour", "head -c 1000000 /dev/zero > new; wc -c < new"));
         Assert.Equal(tasks, await Mesos.Tasks("neighbour", "ada"));
+
+        await Mesos.Run("service run - --no-wait", "bob", $$"""
+            {id: hoard, cpus: 0.1, mem: 512, {{On(C)}},
+             cmd: 'while head -c 1000000 /dev/zero >> data/big; do sleep 0.$(($(df --output=pcent . | tr -dc 0-9) / 88 * 5)); done',
+             container: {type: MESOS, volumes: [{containerPath: data, mode: RW, persistent: {size: 5} }]} }
+            """);
+        await Eventually.Holds("the full volume keeps its task from starting", async () =>
+        {
+            var status = await Mesos.Run("service status hoard --json", "bob");
+            return status.Contains("which is above its size", StringComparison.Ordinal);
+        });
+        Assert.Equal("precious", await Mesos.Run("logs result", "ada"));
+        await Mesos.Run("service stop hoard --destroy_volumes", "bob");
         await Stop("ada", "neighbour");
         await _cluster.StopAgent(C);
     }

@@ -52,6 +52,23 @@ public sealed class TeamNameTests
     }
 
     [Fact]
+    public async Task A_project_with_its_teams_name_removes_no_other_work_and_an_operators_work_there_is_the_teams()
+    {
+        await _cluster.AddTeam("farm", "joe");
+        await _cluster.Idle("admin", "farm/tool");
+        const string Own = "{id: farm, apps: [{id: web, instances: 0, cmd: 'true'}]}";
+
+        await Mesos.Run("service run -", "joe", Own);
+        await Mesos.Refused("is the group of a whole team", "service run - --prune", "joe", Own);
+        await Mesos.Refused("add --force", "service stop --group farm", "joe");
+
+        Assert.Equal("team-farm", await _cluster.Exec("joe", "tool", "id -un"));
+        await Mesos.Run("service stop --group farm --force", "joe");
+        await Mesos.Run("service run --name=pay/api --command=true --instances=0");
+        await Mesos.Refused("/pay/api of role '*' is in the way", "team add pay");
+    }
+
+    [Fact]
     public async Task Work_from_before_a_team_keeps_its_name_and_nobody_else_can_enter_a_teams_group()
     {
         await Mesos.Run("login", "max", await Mesos.Run("user add max --roles=mill --unix_users=bin"));

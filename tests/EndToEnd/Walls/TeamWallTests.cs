@@ -18,6 +18,8 @@ public sealed class TeamWallTests
         ("tmp", "echo tmp-$OF > /tmp/mark", "cat /tmp/mark /proc/[0-9]*/root/tmp/mark"),
         ("vartmp", "echo vartmp-$OF > /var/tmp/mark", "cat /var/tmp/mark"),
         ("shm", "echo shm-$OF > /dev/shm/mark", "cat /dev/shm/mark"),
+        ("lock", "echo lock-$OF > /run/lock/mark", "cat /run/lock/mark"),
+        ("home", "echo home-$OF > $HOME/own", "cat $(getent passwd $(id -u) | cut -d: -f6)/own"),
         ("ipc", "ipcmk -M 54321 -p 666", "grep -q 54321 /proc/sysvipc/shm && echo ipc-$OF"),
         ("sandbox", "chmod 755 .; echo sandbox-$OF > mark; pwd -P > $SHARED/sandbox", "cat $(cat $SHARED/sandbox)/mark"),
         ("volume", "chmod 755 data/; echo volume-$OF > data/mark; (cd data; pwd -P) > $SHARED/volume", "cat $(cat $SHARED/volume)/mark"),
@@ -185,6 +187,38 @@ public sealed class TeamWallTests
              taskKillGracePeriodSeconds: 0, backup: {repository: '{{_cluster.Shared}}/notes', passwordSecret: old-key, stop: false},
              container: {type: {{(image == "" ? "MESOS" : "DOCKER")}}, {{image}} volumes: [{{Volume}}]} }
             """);
+    }
+
+    [Fact]
+    public async Task A_projects_volume_keeps_its_owners_when_its_holder_starts_anew_or_moves()
+    {
+        await Mesos.Run("service run -", "ada", $$"""
+            id: owned
+            volumes: [{id: files, size: 16}]
+            apps:
+              - {id: server, cpus: 0.1, mem: 32, cmd: exec sleep 100000, taskKillGracePeriodSeconds: 0, {{InImage}}
+                 mounts: [{volume: files, path: /data}]}
+            """);
+        await _cluster.Exec("ada", "owned/server", "mkdir -p /data/db /data/www; chown 999:999 /data/db; chown 33:33 /data/www");
+        var host = (string?)(await Mesos.Json("service status owned/server", "ada"))["tasks"]![0]!["host"];
+
+        await Mesos.Run("service scale owned/server 0", "ada");
+        await Mesos.Run("service restart owned/files.volume", "ada");
+        await Mesos.Run($"volumes move owned/files.volume#0 {(host == A ? B : A)}", "ada");
+        await Mesos.Run("service scale owned/server 1", "ada");
+
+        Assert.Equal("999:999\n33:33", await _cluster.Exec("ada", "owned/server", "stat -c %u:%g /data/db /data/www"));
+        await Mesos.Run("service stop --group owned --destroy_volumes", "ada");
+    }
+
+    [Fact]
+    public async Task An_images_other_users_read_the_sandbox_and_a_member_can_name_one()
+    {
+        const string Files = "files: [{path: conf, content: hello}],";
+        const string Named = $"user: postgres, container: {{docker: {{image: '{Image}'}} }},";
+
+        Assert.Equal("hello", await _cluster.Job("ada", "drops", "su postgres -c 'cat conf'", InImage + Files));
+        Assert.Equal("999", await _cluster.Job("ada", "named", "id -u", Named));
     }
 
     [Fact]

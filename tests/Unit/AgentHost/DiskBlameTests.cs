@@ -22,8 +22,8 @@ public sealed class DiskBlameTests
     {
         var blame = DiskBlame.Of(Excesses, free, Headroom);
 
-        Assert.Equal(deleted, string.Join(' ', blame.Deleted.Select(one => one.Sandbox)));
-        Assert.Equal(killed, blame.Killed?.Sandbox);
+        Assert.Equal(deleted, string.Join(' ', blame.Deleted));
+        Assert.Equal(killed, blame.Killed?.Container?.Value);
         Assert.Equal(345, blame.Excused);
     }
 
@@ -31,5 +31,14 @@ public sealed class DiskBlameTests
     public void No_task_ends_for_a_disk_that_something_else_has_filled() =>
         Assert.Null(DiskBlame.Of([Of("shop", "server", 10, isRunning: true)], free: 0, Headroom).Killed);
 
-    private static DiskExcess Of(string team, string name, long bytes, bool isRunning) => new(team, new(name), name, bytes, isRunning);
+    [Fact]
+    public void An_idle_volume_keeps_its_team_to_blame_and_ends_none_of_its_small_tasks()
+    {
+        var blame = DiskBlame.Of([new("ads", null, null, 900), Of("ads", "server", 5, isRunning: true)], free: 0, Headroom);
+
+        Assert.Equal(("ads", null, 905L), (blame.Stopped, blame.Killed, blame.Excused));
+    }
+
+    private static DiskExcess Of(string team, string name, long bytes, bool isRunning) =>
+        isRunning ? new(team, new(name), null, bytes) : new(team, null, name, bytes);
 }

@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Volumes;
+using MesosOrleans.Protocol;
+using MesosOrleans.Values;
+
+namespace MesosOrleans.AgentHost.Teams;
+
+/// <summary>
+/// Knows how far the teams' volumes on the agent's own disk are beyond their sizes, also while no task runs on them. On a disk that is
+/// nearly full, only the helpers of backups and moves start on such a volume.
+/// </summary>
+internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachment
+{
+    private readonly VolumeLayout _layout = new(settings.WorkDirectory);
+    private readonly ConcurrentDictionary<string, (string Team, long Size, long Excess)> _volumes = new();
+
+    /// <summary>The team whose tasks must write no more, or null.</summary>
+    public string? Stopped { get; set; }
+
+    public bool Concerns(ContainerSpec spec) => Stopped is not null && spec is { Team: not null, Setup: null or { Helper: null } };
+
+    public Task<ContainerSpec> Attach(ContainerSpec spec, CancellationToken cancel)
+    {
+        foreach (var volume in WritableIn(spec.Resources))
+        {
+            var (team, size, excess) = _volumes.GetValueOrDefault(_layout.DirectoryOf(volume));
+            if (team == Stopped && size + excess > TeamDiskMeter.BytesOf(Resources.Of(volume)) && excess > 0)
+            {
+                throw new ContainerizerException(
+                    $"its volume holds {(size + excess) >> 20} MB, which is above its size, and the agent's disk is nearly full: "
+                    + "move the volume, or have an operator free space");
+            }
+        }
+
+        return Task.FromResult(spec);
+    }
+
+    public Task Detach(ContainerId container) => Task.CompletedTask;
+
+    public Task Recover(IReadOnlySet<ContainerId> known, CancellationToken cancel) => Task.CompletedTask;
+
+    /// <summary>Returns the directories of the container's volumes.</summary>
+    public List<string> Note(TeamContainer container)
+    {
+        List<string> directories = [];
+        foreach (var volume in WritableIn(container.Resources))
+        {
+            var (directory, size) = (_layout.DirectoryOf(volume), TeamDiskMeter.BytesOf(Resources.Of(volume)));
+            _volumes[directory] = (container.Mark.Cgroup, size, _volumes.GetValueOrDefault(directory).Excess);
+            directories.Add(directory);
+        }
+
+        return directories;
+    }
+
+    /// <summary>A walk of a volume may take long, so volumes count only on a disk that is getting full.</summary>
+    public Dictionary<string, DiskExcess> Measure(DiskState disk)
+    {
+        Dictionary<string, DiskExcess> found = [];
+        foreach (var (directory, (team, size, _)) in _volumes)
+        {
+            var isWanted = disk.Free < 2 * disk.Headroom;
+            var excess = isWanted ? Math.Max(0, TeamDiskMeter.Measure(directory, disk.BytesPerFile) - size) : 0;
+            _volumes[directory] = (team, size, excess);
+            if (!Directory.Exists(directory)) _volumes.TryRemove(directory, out _);
+            if (excess > 0) found[directory] = new(team, Container: null, Sandbox: null, excess);
+        }
+
+        return found;
+    }
+
+    private static IEnumerable<Resource> WritableIn(Resources resources) =>
+        resources.Volumes.List.Where(one => one.Disk is { Source: null, Volume.Mode: not VolumeMode.Ro });
+}
