@@ -324,6 +324,7 @@ internal sealed partial class ContainerRunsService(
     {
         var end = await container.Ended;
         if (run.Limitation is { } limitation) end = end with { IsLimitation = true, Message = limitation };
+        if (teams is not null) end = end with { Message = teams.AddQuota(run.Id, end.Message) };
         // Only an external container has no process ID, and only there can a command task have an executor process.
         if (container.Pid is null)
         {

@@ -216,8 +216,10 @@ internal sealed record ContainerSettings
     /// <summary>The default executor holds a pod's volumes for the pod's images.</summary>
     private bool KeepsOwners(AgentExecutor executor, TaskInfo first)
     {
-        var isForTask = executor.IsCommand || executor.Info.Type is ExecutorType.Default;
-        var hasImage = isForTask ? HasImage(first.Command, first.Container) : HasImage(executor.Info.Command, executor.Info.Container);
+        var hasImage = executor.Info.Type is ExecutorType.Default
+            ? executor.Queued.Values.Select(one => one.Info).Append(first)
+                .Any(task => HasImage(task.Command, task.Container))
+            : HasImage(executor.Info.Command, executor.IsCommand ? first.Container : executor.Info.Container);
         return hasImage && Containerizers.HasUserNamespaces;
     }
 

@@ -24,6 +24,10 @@ internal sealed record DiskBlame(IReadOnlyList<string> Deleted, string? Stopped,
         var largest = excesses.GroupBy(one => one.Team).MaxBy(team => team.Sum(one => one.Bytes));
         var own = largest?.OrderByDescending(one => one.Bytes).ToList() ?? [];
 
+        // A team with so little has not filled the disk.
+        var total = own.Sum(one => one.Bytes);
+        if (total < headroom / 2) return new([], null, null, total);
+
         List<string> deleted = [];
         foreach (var ended in own.Where(one => one.Sandbox is not null))
         {
@@ -39,6 +43,6 @@ internal sealed record DiskBlame(IReadOnlyList<string> Deleted, string? Stopped,
         var running = lasting.FindAll(one => one.Container is not null);
         var isStopped = free < headroom / 2 && lasting.Sum(one => one.Bytes) > least;
         var killed = isStopped && running.Sum(one => one.Bytes) > least ? running[0] : null;
-        return new(deleted, isStopped ? largest!.Key : null, killed, own.Sum(one => one.Bytes));
+        return new(deleted, isStopped ? largest!.Key : null, killed, total);
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
@@ -52,8 +51,11 @@ internal sealed class TeamCgroup : IDisposable
     /// <summary>The parent for an OCI runtime, which knows only the usual hierarchy.</summary>
     public string? RuntimeParent => _layout.Hierarchy == RuntimeHierarchy ? "/" + _layout.OwnRoot : null;
 
-    /// <summary>What the team's containers on other agents use, in megabytes, as the masters have last said.</summary>
-    public double Elsewhere { get; set; }
+    /// <summary>The limit of the team's quota in megabytes, as the masters have last said.</summary>
+    public double? Quota { get; set; }
+
+    public IEnumerable<int> ProcessesOf(ContainerId container) => CgroupStore.ProcessesOf(_layout.Of("memory", container))
+        .Concat(CgroupStore.ProcessesOf(_layout.Of("memory", new(CgroupLayout.RuntimePrefix + container.Value))));
 
     /// <summary>The megabytes that the kernel cannot take back by dropping its cache.</summary>
     public double MeasureMemory()

@@ -10,7 +10,11 @@ namespace MesosOrleans.AgentHost.Teams;
 /// <param name="Free">By its bytes or its inodes, whichever are scarcer.</param>
 /// <param name="Headroom">What should stay free.</param>
 /// <param name="BytesPerFile">What each file counts at least. It is 0 unless the inodes are running out.</param>
-internal sealed record DiskState(long Total, long Free, long Headroom, long BytesPerFile);
+internal sealed record DiskState(long Total, long Free, long Headroom, long BytesPerFile)
+{
+    /// <summary>Only then is it worth looking into volumes and open files.</summary>
+    public bool IsGettingFull => Free < 2 * Headroom;
+}
 
 /// <summary>Measures what a team's container has written to the agent's disk.</summary>
 internal sealed class TeamDiskMeter(TeamDiskSettings settings)
@@ -36,6 +40,31 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
         var bundle = Path.Combine(settings.WorkDirectory, "containerizer", "bundles", container.Id.Value);
         var logs = Math.Min(LogBytesIn(container.Sandbox), settings.LogBytes);
         return Math.Max(0, Measure(container.Sandbox, bytesPerFile) - logs) + Measure(bundle, bytesPerFile);
+    }
+
+    /// <summary>What these processes hold open on the agent's disk, although it has no name any more.</summary>
+    public long DeletedBytesOf(IEnumerable<int> processes)
+    {
+        // An overlay has a device of its own, and the size of the disk below it.
+        var blocks = FileSystemStatus.Of(settings.WorkDirectory)?.Blocks;
+        var deleted = processes.SelectMany(DeletedFilesOf).Where(path => FileSystemStatus.Of(path)?.Blocks == blocks);
+        var files = deleted.Select(path => FileStatusStore.Behind(path)).DistinctBy(status => status?.Location);
+        return files.Sum(status => (long)(status?.AllocatedBytes ?? 0));
+    }
+
+    private static List<string> DeletedFilesOf(int process)
+    {
+        try
+        {
+            return [.. Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Where(IsDeleted)];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The process has ended.
+            return [];
+        }
+
+        static bool IsDeleted(string path) => new FileInfo(path).LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
     }
 
     private static long LogBytesIn(string sandbox)

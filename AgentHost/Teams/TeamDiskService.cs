@@ -90,6 +90,7 @@ internal sealed class TeamDiskService(
                 runs.Limit(container.Id, $"Disk usage ({bytes / 1024}KB) exceeds quota ({allowed / 1024}KB)");
 
             if (disk.BytesPerFile > 0) bytes = meter.OwnBytesOf(container, disk.BytesPerFile);
+            if (disk.IsGettingFull) bytes += meter.DeletedBytesOf(teams.ProcessesOf(container));
 
             // A shared volume counts once.
             var ofVolumes = own.Sum(directory => overfull.Remove(directory, out var volume) ? volume.Bytes : 0);

@@ -118,12 +118,28 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         {
             if (_cgroups.GetValueOrDefault(share.Cgroup) is not { } cgroup) return;
 
-            // An idle team gets no more answers, so its next task must not start under an old one.
-            cgroup.Elsewhere = MembersOf(cgroup).Any() ? share.Elsewhere : 0;
-
-            // While the team is above its quota, the masters choose the one task that ends.
-            var isAbove = cgroup.MeasureMemory() + cgroup.Elsewhere > share.Limit;
+            // Below what is in use, the kernel would kill beside the one task that the masters choose.
+            var isAbove = cgroup.MeasureMemory() > share.Limit;
             if (!isAbove) LimitMemory(cgroup, share.Limit);
+        }
+    }
+
+    public IEnumerable<int> ProcessesOf(TeamContainer container)
+    {
+        lock (_gate) return _cgroups[container.Mark.Cgroup].ProcessesOf(container.Id);
+    }
+
+    /// <summary>The kernel's kill for memory names only the container's own limit.</summary>
+    public string? AddQuota(ContainerId id, string? message)
+    {
+        const string Start = "Memory limit exceeded: Requested";
+        if (message?.StartsWith(Start, StringComparison.Ordinal) != true || !_containers.TryGetValue(id, out var container)) return message;
+
+        lock (_gate)
+        {
+            var quota = _cgroups[container.Mark.Cgroup].Quota;
+            var colon = message.IndexOf(':', StringComparison.Ordinal);
+            return quota is null ? message : message.Insert(colon, $" (the team's quota is {quota:0}MB)");
         }
     }
 
@@ -157,7 +173,6 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
             if (!_containers.TryRemove(container, out var ended)) return Task.CompletedTask;
 
             var cgroup = _cgroups[ended.Mark.Cgroup];
-            if (!MembersOf(cgroup).Any()) cgroup.Elsewhere = 0;
             cgroup.Count(container);
             Filter(cgroup);
             Ended.Enqueue(ended);
@@ -177,8 +192,7 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
     private ContainerSpec Admit(ContainerSpec spec)
     {
         var ofParent = spec.Parent is { } parent ? _containers.GetValueOrDefault(parent)?.Mark : null;
-        var maxMem = (int)Math.Ceiling(Math.Min(spec.Terms?.RoleMem ?? agentMem, agentMem));
-        var mark = ofParent is null ? new(NameOf(spec), maxMem, spec.RunsGroups) : ofParent with { RunsGroups = false };
+        var mark = ofParent is null ? new(NameOf(spec), MaxMemOf(spec), spec.RunsGroups) : ofParent with { RunsGroups = false };
         var cgroup = Open(mark.Cgroup);
         var container = _containers[spec.Id] = TeamContainer.Of(spec, mark);
 
@@ -190,9 +204,20 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         return spec with { TeamCgroup = cgroup, TeamMark = mark, Limits = container.Cap(spec.Limits) };
     }
 
-    /// <summary>Neither a lowered quota nor a burst elsewhere takes away what the team's tasks have requested here.</summary>
-    private void LimitMemory(TeamCgroup cgroup, double? quota) =>
-        cgroup.LimitMemory(Math.Max(Math.Min(quota - cgroup.Elsewhere ?? agentMem, agentMem), RequestedIn(cgroup)));
+    /// <summary>A lowered quota does not take away what the team's tasks have requested here.</summary>
+    private void LimitMemory(TeamCgroup cgroup, double? quota)
+    {
+        cgroup.Quota = quota;
+        cgroup.LimitMemory(Math.Max(Math.Min(quota ?? agentMem, agentMem), RequestedIn(cgroup)));
+    }
+
+    /// <summary>The team's cgroup follows its quota. Only a child role's limit, or Docker, needs one that is fixed at the start.</summary>
+    private int MaxMemOf(ContainerSpec spec)
+    {
+        var isOutside = spec.Request!.HasImage && !spec.KeepsOwners;
+        var own = isOutside || spec.Terms?.RoleMem < (spec.Terms?.TeamMem ?? agentMem) ? spec.Terms?.RoleMem : null;
+        return (int)Math.Ceiling(Math.Min(own ?? agentMem, agentMem));
+    }
 
     private double RequestedIn(TeamCgroup cgroup) =>
         MembersOf(cgroup).Where(one => one.Parent is null).Sum(one => Math.Max(MinMem, ResourceLimits.Request(one.Resources, "mem")));

@@ -8,8 +8,8 @@ using MesosOrleans.Quota;
 namespace MesosOrleans.AgentHost.Teams;
 
 /// <summary>
-/// Tells the masters what memory each team uses here, and learns what the team's quota leaves of it. Without the masters, the last ceilings
-/// stay.
+/// Tells the masters what memory each team uses here, and learns its quota and whether a task must end. Without the masters,
+/// the last ceilings stay.
 /// </summary>
 internal sealed partial class TeamMemoryService(
     TeamLimits teams, AgentService agent, ContainerRunsService runs, ContainerMonitorService monitor, TimeProvider time,
@@ -71,7 +71,7 @@ internal sealed partial class TeamMemoryService(
         if (runs.Find(largest.Spec.Id) is { } container) await container.Ended.WaitAsync(QuietInterval, time);
 
         double ExcessOf(ContainerUsage usage) =>
-            ((usage.Statistics.MemRssBytes ?? 0) >> 20) - ResourceLimits.Request(own[usage.Spec.Id].Resources, "mem");
+            ((usage.Statistics.MemAnonBytes ?? 0) >> 20) - ResourceLimits.Request(own[usage.Spec.Id].Resources, "mem");
     }
 
     [LoggerMessage(7861, LogLevel.Debug, "The teams' memory was not reported: {Reason}")]

@@ -13,6 +13,7 @@ namespace MesosOrleans.AgentHost.Teams;
 internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachment
 {
     private readonly VolumeLayout _layout = new(settings.WorkDirectory);
+    private readonly string _file = Path.Combine(new Checkpoints.CheckpointLayout(settings.WorkDirectory).Meta, "teams", "volumes");
     private readonly ConcurrentDictionary<string, (string Team, long Size, long Excess)> _volumes = new();
 
     /// <summary>The team whose tasks must write no more, or null.</summary>
@@ -38,7 +39,14 @@ internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachm
 
     public Task Detach(ContainerId container) => Task.CompletedTask;
 
-    public Task Recover(IReadOnlySet<ContainerId> known, CancellationToken cancel) => Task.CompletedTask;
+    public async Task Recover(IReadOnlySet<ContainerId> known, CancellationToken cancel)
+    {
+        foreach (var line in File.Exists(_file) ? await File.ReadAllLinesAsync(_file, cancel) : [])
+        {
+            if (line.Split(' ', 3) is [var team, var text, var directory] && long.TryParse(text, out var size))
+                _volumes.TryAdd(directory, (team, size, 0));
+        }
+    }
 
     /// <summary>Returns the directories of the container's volumes.</summary>
     public List<string> Note(TeamContainer container)
@@ -47,27 +55,33 @@ internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachm
         foreach (var volume in WritableIn(container.Resources))
         {
             var (directory, size) = (_layout.DirectoryOf(volume), TeamDiskMeter.BytesOf(Resources.Of(volume)));
-            _volumes[directory] = (container.Mark.Cgroup, size, _volumes.GetValueOrDefault(directory).Excess);
+            var known = _volumes.GetValueOrDefault(directory);
+            _volumes[directory] = (container.Mark.Cgroup, size, known.Excess);
+            if (_volumes[directory] != known) Save();
             directories.Add(directory);
         }
 
         return directories;
     }
 
-    /// <summary>A walk of a volume may take long, so volumes count only on a disk that is getting full.</summary>
     public Dictionary<string, DiskExcess> Measure(DiskState disk)
     {
         Dictionary<string, DiskExcess> found = [];
         foreach (var (directory, (team, size, _)) in _volumes)
         {
-            var isWanted = disk.Free < 2 * disk.Headroom;
-            var excess = isWanted ? Math.Max(0, TeamDiskMeter.Measure(directory, disk.BytesPerFile) - size) : 0;
+            var excess = disk.IsGettingFull ? Math.Max(0, TeamDiskMeter.Measure(directory, disk.BytesPerFile) - size) : 0;
             _volumes[directory] = (team, size, excess);
-            if (!Directory.Exists(directory)) _volumes.TryRemove(directory, out _);
+            if (!Directory.Exists(directory) && _volumes.TryRemove(directory, out _)) Save();
             if (excess > 0) found[directory] = new(team, Container: null, Sandbox: null, excess);
         }
 
         return found;
+    }
+
+    private void Save()
+    {
+        var text = string.Concat(_volumes.Select(one => $"{one.Value.Team} {one.Value.Size} {one.Key}\n"));
+        Routes.RouteStore.Try(() => Routes.RouteStore.Write(_file, text));
     }
 
     private static IEnumerable<Resource> WritableIn(Resources resources) =>

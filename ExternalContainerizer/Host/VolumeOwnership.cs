@@ -29,20 +29,23 @@ internal static class VolumeOwnership
     }
 
     /// <summary>
-    /// A project's volume that belongs to the team's root goes to the first other user that mounts it writable. All files of a team had
-    /// that owner while its images ran outside a user namespace.
+    /// A project's volume goes to the user of the first container that mounts it writable in a user namespace, and never again. All files
+    /// of a team had one owner while its images ran outside such a namespace.
     /// </summary>
     public static void GiveShared(ContainerPlan plan, uint uid)
     {
-        if (plan.Ids is not { } ids || uid == ids.UserId) return;
+        if (plan.Ids is not { } ids) return;
 
         try
         {
             foreach (var volume in plan.Volumes.Where(one => one is { IsOfGroup: true, IsStaged: true, IsReadOnly: false }))
             {
+                if (NamespaceMark.IsOn(volume.Source!)) continue;
+
                 var status = FileStatusStore.Behind(volume.Source!);
                 var isOpenToAll = status?.Mode.HasFlag(UnixFileMode.OtherWrite) == true;
                 if (status?.UserId == ids.UserId && !isOpenToAll) OwnerTransfer.Give(volume.Source!, uid, OwnerTransfer.SameGroup);
+                NamespaceMark.Put(volume.Source!);
             }
         }
         catch (IOException e)

@@ -1,5 +1,3 @@
-using MesosOrleans.Allocation;
-
 namespace MesosOrleans.Authorization;
 
 /// <summary>Every task of a team needs its <see cref="TeamAllowances"/>, so a silo reads them at most a few times a second.</summary>

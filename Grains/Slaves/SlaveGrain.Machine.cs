@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using MesosOrleans.Allocation;
 using MesosOrleans.Links;
 using MesosOrleans.Machines;
 using MesosOrleans.Protocol;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
 using MesosOrleans.Slaves;
@@ -53,12 +54,9 @@ internal static class GatedLaunches
                 if (LaunchGate.Validate(request, [.. granted, .. grants.AllowedOn(agent, allowance)]) is { } refusal) return refusal;
             }
 
-            if (ExternalVolumes.CsiLaunches.Validate(tasks[i], agent, allowance) is { } lack) return lack;
+            var terms = TermsOf(tasks[i], identities, allowances);
+            if (ValidateNeeds(tasks[i], terms, agent, allowance) is { } lack) return lack;
             if (granted.Count == 0 && identities.IsEmpty) continue;
-
-            var role = tasks[i].Role ?? "*";
-            var terms = identities.IsEmpty ? null : allowances?.Of(role);
-            if (terms is not null && TeamAllowances.Validate(tasks[i], role, terms) is { } excess) return excess;
 
             changed ??= tasks.ToArray();
             changed[i] = tasks[i] with { Grant = new([.. granted.Order(StringComparer.Ordinal)]) { Teams = identities, Terms = terms } };
@@ -67,6 +65,13 @@ internal static class GatedLaunches
         if (changed is not null) tasks = changed;
         return null;
     }
+
+    private static TeamTerms? TermsOf(TaskInfo task, ImmutableArray<TeamIdentity> identities, TeamAllowances? allowances) =>
+        identities.IsEmpty ? null : allowances?.Of(task.Role ?? "*");
+
+    private static string? ValidateNeeds(TaskInfo task, TeamTerms? terms, SlaveInfo agent, AgentAllowance? allowance) =>
+        ExternalVolumes.CsiLaunches.Validate(task, agent, allowance)
+        ?? (terms is null ? null : TeamAllowances.Validate(task, task.Role ?? "*", terms));
 
     /// <summary>No privilege changes anything for such a task of a team.</summary>
     private static bool IsBare(TaskInfo task) =>

@@ -8,6 +8,9 @@ namespace MesosOrleans.Silo.Http.Marathon;
 /// <summary>Applies <see cref="TeamNames"/> to the path and the definitions of a member's request.</summary>
 internal sealed class NameScope(MarathonRequest request, string resource, string team)
 {
+    private static readonly string[] Named =
+        ["apps", "pods", "groups", "services", "jobs", "queue", "access-logs", "volume-backups", "names"];
+
     private readonly string[] _written = request.Parts;
     private TeamNames? _names;
 
@@ -17,9 +20,8 @@ internal sealed class NameScope(MarathonRequest request, string resource, string
     private bool PathHasName => (resource, request.Method, _written) switch
     {
         ("apps", _, ["*", ..]) or ("groups", "GET", ["apps"] or ["versions", ..]) => false,
-        ("apps" or "pods" or "groups" or "services" or "jobs" or "queue" or "access-logs" or "volume-backups" or "names", _, _) => true,
         ("volume-operations", "POST", _) => true,
-        _ => false,
+        _ => Named.Contains(resource),
     };
 
     /// <summary>Returns null for a principal that is in no team.</summary>

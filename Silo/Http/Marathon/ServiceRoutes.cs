@@ -53,7 +53,9 @@ internal sealed class ServiceRoutes(MarathonRequest request)
 
     private async Task<IResult> Apply()
     {
-        var body = TeamDefaults.Apply(request, VolumeHolders.Expand(Unwrap(await request.Definitions())));
+        // A volume takes its owner from the work that mounts it, and needs the defaults itself if there is none.
+        var written = TeamDefaults.Apply(request, Unwrap(await request.Definitions()));
+        var body = TeamDefaults.Apply(request, VolumeHolders.Expand(written));
         var dryRun = request.Flag("dryRun") || request.IsCheckOnly;
         var jobs = new GroupJobs(request, body);
         var prunes = request.Flag("prune");

@@ -134,8 +134,8 @@ public sealed class TeamLimitTests
         await Mesos.Run("service run -", "ada", $"{{id: neighbour, cpus: 0.1, mem: 32, {On(C)}, cmd: exec sleep 100000}}");
         var tasks = await Mesos.Tasks("neighbour", "ada");
 
-        var filler = await Mesos.Try(
-            "job run -", "bob", $"{{id: filler, cpus: 0.1, mem: 512, {On(C)}, cmd: 'cat /dev/zero > big; exec sleep 100000'}}");
+        const string Fill = "exec 3> scratch; rm scratch; cat /dev/zero >&3; exec sleep 100000";
+        var filler = await Mesos.Try("job run -", "bob", $"{{id: filler, cpus: 0.1, mem: 512, {On(C)}, cmd: '{Fill}'}}");
 
         Assert.Contains("above its disk and volumes, and the agent's disk is", filler.Errors, StringComparison.Ordinal);
         await Eventually.Holds("the disk has room", () => Task.FromResult(new DriveInfo($"{Mesos.Folder}/{C}").TotalFreeSpace > 100 << 20));

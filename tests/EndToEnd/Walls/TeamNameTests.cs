@@ -1,4 +1,3 @@
-using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.EndToEnd.Walls;

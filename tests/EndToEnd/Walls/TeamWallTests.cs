@@ -200,6 +200,7 @@ public sealed class TeamWallTests
                  mounts: [{volume: files, path: /data}]}
             """);
         await _cluster.Exec("ada", "owned/server", "mkdir -p /data/db /data/www; chown 999:999 /data/db; chown 33:33 /data/www");
+        await _cluster.Exec("ada", "owned/server", "touch /data/key");
         var host = (string?)(await Mesos.Json("service status owned/server", "ada"))["tasks"]![0]!["host"];
 
         await Mesos.Run("service scale owned/server 0", "ada");
@@ -207,8 +208,34 @@ public sealed class TeamWallTests
         await Mesos.Run($"volumes move owned/files.volume#0 {(host == A ? B : A)}", "ada");
         await Mesos.Run("service scale owned/server 1", "ada");
 
-        Assert.Equal("999:999\n33:33", await _cluster.Exec("ada", "owned/server", "stat -c %u:%g /data/db /data/www"));
+        await Mesos.Run("service run -", "ada", $$"""
+            id: owned
+            volumes: [{id: files, size: 16}]
+            apps:
+              - {id: viewer, cpus: 0.1, mem: 32, cmd: exec sleep 100000, taskKillGracePeriodSeconds: 0, user: alice,
+                 container: {docker: {image: '{{Image}}'} }, mounts: [{volume: files, path: /data}]}
+            """);
+
+        Assert.Equal("0:0\n999:999\n33:33", await _cluster.Exec("ada", "owned/viewer", "cd /data; stat -c %u:%g key db www"));
         await Mesos.Run("service stop --group owned --destroy_volumes", "ada");
+    }
+
+    [Fact]
+    public async Task A_pods_volume_keeps_its_owners_whichever_container_comes_first()
+    {
+        const string Common = "resources: {cpus: 0.1, mem: 32}, lifecycle: {killGracePeriodSeconds: 0}, "
+            + "volumeMounts: [{name: data, mountPath: data}], exec: {command: {shell: exec sleep 100000} }";
+        const string Db = $"{{name: db, image: {{kind: DOCKER, id: '{Image}'}}, {Common} }}", Side = $"{{name: side, {Common} }}";
+        await Deploy(Db);
+        await _cluster.Exec("ada", "mixed --container=db", "mkdir -p data/pg; chown 999:999 data/pg");
+
+        await Deploy($"{Side}, {Db}");
+
+        Assert.Equal("999:999", await _cluster.Exec("ada", "mixed --container=db", "stat -c %u:%g data/pg"));
+        await Mesos.Run("service stop mixed --destroy_volumes", "ada");
+
+        Task<string> Deploy(string containers) => Mesos.Run(
+            "service run -", "ada", $"{{id: mixed, volumes: [{{name: data, persistent: {{size: 16}} }}], containers: [{containers}]}}");
     }
 
     [Fact]

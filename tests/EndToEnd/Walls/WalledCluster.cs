@@ -52,7 +52,12 @@ public sealed class WalledCluster : IAsyncLifetime
         + $"--isolation=filesystem/shared --shared_paths={Shared} --max_team_processes={MaxProcesses} "
         + "--container_disk_watch_interval=1secs");
 
-    public Task StopAgent(string host) => Operator.Stop(_agents[host].Program);
+    /// <summary>The drain keeps other tests' work away, because the masters would wait for the agent's return.</summary>
+    public async Task StopAgent(string host)
+    {
+        await Mesos.Run($"drain {host}");
+        await Operator.Stop(_agents[host].Program);
+    }
 
     public async ValueTask DisposeAsync()
     {

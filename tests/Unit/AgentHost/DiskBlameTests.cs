@@ -28,8 +28,13 @@ public sealed class DiskBlameTests
     }
 
     [Fact]
-    public void No_task_ends_for_a_disk_that_something_else_has_filled() =>
-        Assert.Null(DiskBlame.Of([Of("shop", "server", 10, isRunning: true)], free: 0, Headroom).Killed);
+    public void No_task_ends_for_a_disk_that_something_else_has_filled()
+    {
+        var blame = DiskBlame.Of([Of("shop", "server", 25, isRunning: true), Of("shop", "result", 15, isRunning: false)], 0, Headroom);
+
+        Assert.Null(blame.Killed);
+        Assert.Empty(blame.Deleted);
+    }
 
     [Fact]
     public void An_idle_volume_keeps_its_team_to_blame_and_ends_none_of_its_small_tasks()
