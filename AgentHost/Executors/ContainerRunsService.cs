@@ -51,8 +51,8 @@ internal sealed partial class ContainerRunsService(
     private const int BehindFrom = 32;
 
     // What waits has taken resources of the machine, so there are never many.
-    private readonly Channel<Run> _starts = Channel.CreateUnbounded<Run>();
-    private readonly ConcurrentDictionary<ContainerId, Run> _runs = new();
+    private readonly Channel<ContainerRun> _starts = Channel.CreateUnbounded<ContainerRun>();
+    private readonly ConcurrentDictionary<ContainerId, ContainerRun> _runs = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly IContainerAttachment[] _attachments = [.. attachments ?? []];
     private IContainerEvents _events = null!;
@@ -93,7 +93,7 @@ internal sealed partial class ContainerRunsService(
     public void Start(SandboxPath sandbox, ContainerSpec spec, ImmutableArray<VolumeUse> uses, IContainerEvents? events = null)
     {
         var claims = uses.IsEmpty ? [] : volumes.Claim(sandbox, uses);
-        var run = new Run(spec.Id, events ?? _events) { Sandbox = sandbox, Spec = spec, Claims = claims };
+        var run = new ContainerRun(spec.Id, events ?? _events) { Sandbox = sandbox, Spec = spec, Claims = claims };
         _runs.TryAdd(spec.Id, run);
         try
         {
@@ -122,7 +122,7 @@ internal sealed partial class ContainerRunsService(
     }
 
     /// <summary>This may wait for the silos or a plugin, so it must not occupy one of the few workers that start containers.</summary>
-    private async Task AwaitPrepared(Run run)
+    private async Task AwaitPrepared(ContainerRun run)
     {
         Interlocked.Increment(ref _attaching);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(run.Cancel.Token, _closing.Token);
@@ -144,7 +144,7 @@ internal sealed partial class ContainerRunsService(
         return routes?.Concerns(spec) == true ? await routes.Prepare(spec, cancel) : spec;
     }
 
-    private void Enqueue(Run run)
+    private void Enqueue(ContainerRun run)
     {
         if (!_starts.Writer.TryWrite(run))
         {
@@ -188,7 +188,7 @@ internal sealed partial class ContainerRunsService(
     /// <summary>Watches one that a former process of the agent has started.</summary>
     public void Attach(IContainer container, SandboxPath sandbox, IContainerEvents? events = null, bool hasExecutor = false)
     {
-        var run = new Run(container.Id, events ?? _events) { Sandbox = sandbox };
+        var run = new ContainerRun(container.Id, events ?? _events) { Sandbox = sandbox };
         run.Begun(container);
         _runs.TryAdd(container.Id, run);
         helpers?.Adopt(container.Id);
@@ -248,7 +248,7 @@ internal sealed partial class ContainerRunsService(
         await Task.WhenAll(slow);
     }
 
-    private async Task Start(Run run)
+    private async Task Start(ContainerRun run)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(run.Cancel.Token, _closing.Token);
         try
@@ -312,7 +312,7 @@ internal sealed partial class ContainerRunsService(
     }
 
     /// <summary>An executor without the socket still has the agent's address.</summary>
-    private void OpenSocket(Run run)
+    private void OpenSocket(ContainerRun run)
     {
         if (socket.Open(run.Sandbox!.Directory) is { } failure)
         {
@@ -320,7 +320,7 @@ internal sealed partial class ContainerRunsService(
         }
     }
 
-    private async Task Watch(Run run, IContainer container)
+    private async Task Watch(ContainerRun run, IContainer container)
     {
         var end = await container.Ended;
         if (run.Limitation is { } limitation) end = end with { IsLimitation = true, Message = limitation };
@@ -348,7 +348,7 @@ internal sealed partial class ContainerRunsService(
     private string? DetectAbsence(SandboxPath sandbox) => external is null ? null : ExecutorAbsence.Detect(
         external.ExecutorPath, external.StartsExecutor, OutputFileStore.Tail(sandbox.Errors, 0, ExecutorAbsence.ErrorBytesMax));
 
-    private async Task End(Run run, ContainerTermination end, string? errors)
+    private async Task End(ContainerRun run, ContainerTermination end, string? errors)
     {
         Interlocked.Increment(ref _attaching);
         if (nested is not null) await nested.EndChildren(run.Id);
@@ -365,7 +365,7 @@ internal sealed partial class ContainerRunsService(
     }
 
     /// <summary>One change is under way at a time, then the newest that came meanwhile.</summary>
-    private async Task Apply(Run run)
+    private async Task Apply(ContainerRun run)
     {
         while (run.NextSize() is var (resources, limits))
         {
@@ -378,125 +378,6 @@ internal sealed partial class ContainerRunsService(
             catch (Exception e) when (e is ContainerizerException or OperationCanceledException)
             {
                 LogResizeFailed(log, run.Id.Value, resources.ToString(), e.Message);
-            }
-        }
-    }
-
-    /// <summary>One container from the order to start it to its end.</summary>
-    private sealed class Run(ContainerId id, IContainerEvents events) : IDisposable
-    {
-        private readonly Lock _gate = new();
-        private bool _isKilled;
-        private TimeSpan? _grace;
-        private (Resources, ResourceLimits)? _size;
-        private bool _isResizing;
-        private bool _hasEnded;
-
-        public ContainerId Id => id;
-
-        public IContainerEvents Events => events;
-
-        public SandboxPath? Sandbox { get; init; }
-
-        public ContainerSpec? Spec { get; set; }
-
-        public string? Limitation { get; set; }
-
-        public Task<ContainerSpec>? Prepared { get; set; }
-
-        public ImmutableArray<VolumeClaim> Claims { get; init; } = [];
-
-        /// <summary>Ends with null if the container never starts.</summary>
-        public TaskCompletionSource<IContainer?> Running { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public CancellationTokenSource Cancel { get; } = new();
-
-        public IContainer? Container { get; private set; }
-
-        public string? PendingOperation()
-        {
-            lock (_gate)
-            {
-                return _isKilled ? "destroy" : Container is null ? "launch" : _isResizing ? "update" : null;
-            }
-        }
-
-        /// <summary>It runs. False: it was to be ended meanwhile, which is now under way.</summary>
-        public bool Begun(IContainer container)
-        {
-            lock (_gate)
-            {
-                Container = container;
-                Running.TrySetResult(container);
-                if (_isKilled)
-                {
-                    container.Kill(_grace);
-                }
-
-                return !_isKilled;
-            }
-        }
-
-        public void Kill(TimeSpan? grace)
-        {
-            lock (_gate)
-            {
-                if (_hasEnded)
-                {
-                    return;
-                }
-
-                (_isKilled, _grace) = (true, grace);
-                if (Container is null)
-                {
-                    Cancel.Cancel();
-                }
-            }
-
-            Container?.Kill(grace);
-        }
-
-        /// <summary>True if the caller is to apply it, and what comes meanwhile.</summary>
-        public bool Resize(Resources resources, ResourceLimits limits)
-        {
-            lock (_gate)
-            {
-                _size = (resources, limits);
-            }
-
-            return BeginResizing();
-        }
-
-        public bool BeginResizing()
-        {
-            lock (_gate)
-            {
-                if (_size is null || Container is null || _isResizing)
-                {
-                    return false;
-                }
-
-                return _isResizing = true;
-            }
-        }
-
-        /// <summary>The newest size that is not applied; null if there is none, which ends the resizing.</summary>
-        public (Resources, ResourceLimits)? NextSize()
-        {
-            lock (_gate)
-            {
-                var next = _size;
-                (_size, _isResizing) = (null, next is not null);
-                return next;
-            }
-        }
-
-        public void Dispose()
-        {
-            lock (_gate)
-            {
-                _hasEnded = true;
-                Cancel.Dispose();
             }
         }
     }
