@@ -43,7 +43,7 @@ internal sealed class SchedulerMachine
         Demands = new([.. _workloads.Select(workload => workload.Demands)]);
         Session = new(stored.All(ServiceRecords.Framework).GetValueOrDefault(""), State, Services, Demands, _workloads);
         Queue = new(stored, new(State, Demands, Jobs, Volumes, Session), Demands, _recovery, turn);
-        QueueRequests = new(State, Demands, Queue.Holds, Jobs, Volumes);
+        QueueRequests = new(State, Demands, Queue, Jobs, Volumes);
 
         Jobs.Migrate(turn);
         _ledger = new(stored, State.Capacity, turn);

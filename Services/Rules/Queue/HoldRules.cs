@@ -87,6 +87,8 @@ internal sealed class HoldRules(QueueContext context, HoldTable holds, Func<stri
         var agents = round.Facts.Inspected.Where(agent => IsOpenTo(work, IdOf(agent), round.Turn.Now)).ToList();
         var mayAdd = CountUncovered(request) > 0 && HoldsOfPrincipal(work).Count < MaxHoldsPerPrincipal;
         var ready = agents.FindAll(agent => mayAdd && round.Search.IsReady(request.Asking, request.Needs, agent));
+        waiterOf(work.Key).IsBehindGuarantee = mayAdd && ready is []
+            && agents.Exists(agent => round.Search.IsReadyWithoutGuarantees(request.Asking, request.Needs, agent));
         if (ready is [_, ..] || !MayWait(work, round)) return ready;
 
         return agents.FindAll(agent => round.Search.PlanWait(work, request.Needs, [agent], waiterOf(work.Key).Since) is not null);

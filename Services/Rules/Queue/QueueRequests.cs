@@ -4,7 +4,7 @@ using MesosOrleans.Services.Jobs;
 namespace MesosOrleans.Services;
 
 /// <summary>Answers users' questions about the queue and usage, and takes the operators' grants.</summary>
-internal sealed class QueueRequests(SchedulerState state, DemandTable demands, HoldTable holdTable, JobBook jobs, VolumeBook volumes)
+internal sealed class QueueRequests(SchedulerState state, DemandTable demands, WorkQueue queue, JobBook jobs, VolumeBook volumes)
 {
     private const int MaxEntries = 1000;
 
@@ -117,6 +117,9 @@ internal sealed class QueueRequests(SchedulerState state, DemandTable demands, H
         };
     }
 
+    private string? DescribeGuarantee(QueuedWork work) =>
+        queue.IsBehindGuarantee(work.Key) ? "another role's guarantee keeps the room that it needs; see 'mesos quota'" : null;
+
     /// <summary>Work further back can start on the offers that such a service lets pass.</summary>
     private string? DescribeSpreading(QueuedWork work) =>
         _table.Find(work.Key)?.SpreadWait is { Until: not null } ? "it waits a moment for offers that spread its copies better" : null;
@@ -131,7 +134,7 @@ internal sealed class QueueRequests(SchedulerState state, DemandTable demands, H
 
     private QueueEntry EntryOf(QueuedWork work)
     {
-        var holds = holdTable.Of(work.Key);
+        var holds = queue.Holds.Of(work.Key);
         var all = work.IsJob ? EntryOf(jobs.Read(work.Name)[0])?.Tasks : null;
         var entry = new QueueEntry
         {
@@ -141,7 +144,7 @@ internal sealed class QueueRequests(SchedulerState state, DemandTable demands, H
             Priority = work.Priority,
             Tasks = all ?? work.Tasks,
             Since = work.Since,
-            HoldReason = DescribeHolds(holds) ?? DescribeSpreading(work),
+            HoldReason = DescribeHolds(holds) ?? DescribeGuarantee(work) ?? DescribeSpreading(work),
             HeldHosts = [.. holds.Select(hold => hold.Record.Host)],
         };
         return work.Kind == DemandKind.VolumeHelper ? WithOperation(entry, work) : entry;

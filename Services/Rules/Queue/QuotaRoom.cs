@@ -19,6 +19,16 @@ internal sealed class QuotaRoom(UsageReport? usage)
 
     public bool HasQuota => _quotas.Count > 0;
 
+    /// <summary>The same limits, or null if no role has a guarantee.</summary>
+    public static QuotaRoom? WithoutGuarantees(UsageReport? usage)
+    {
+        if (usage is null || usage.Roles.Values.All(role => role.Quota.Guarantees.IsEmpty)) return null;
+
+        var room = new QuotaRoom(usage);
+        foreach (var (role, quota) in room._quotas.ToList()) room._quotas[role] = quota with { Guarantees = [] };
+        return room;
+    }
+
     public void Plan(string role, Resources taken, List<Occupant> freed)
     {
         if (_quotas.Count == 0) return;

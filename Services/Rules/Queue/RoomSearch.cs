@@ -26,6 +26,7 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
     private const int MaxTasksElsewhere = 256;
 
     private readonly QuotaRoom _quota = new(facts.Usage);
+    private readonly Lazy<QuotaRoom?> _limitsAlone = new(() => QuotaRoom.WithoutGuarantees(facts.Usage));
     private readonly Lazy<ILookup<string, Occupant>> _everywhere = new(() => context.OccupantsOf(_ => true));
     private readonly Dictionary<(string Work, DateTimeOffset PreemptsFrom), List<(string Agent, Occupant Task)>> _withinLimit = [];
     private readonly CopyBudgets _budgets = new(context.Agents);
@@ -75,6 +76,10 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
     /// <summary>Whether <see cref="PlanReady"/> would find room on the agent. It books nothing.</summary>
     public bool IsReady(QueuedWork work, WaitingWork needs, SlaveView agent) =>
         Admits(work, needs, agent.Info) && Open(work, needs, agent, now).Room.PlanPreemption() is not null;
+
+    /// <summary>Whether the work would find room on the agent if no role had a guarantee. It books nothing.</summary>
+    public bool IsReadyWithoutGuarantees(QueuedWork work, WaitingWork needs, SlaveView agent) => _limitsAlone.Value is { } limits
+        && Admits(work, needs, agent.Info) && Open(work, needs, agent, now, limits).Room.PlanPreemption() is not null;
 
     /// <summary>Chooses the agent on which one task will fit soonest without further victims, if there is one.</summary>
     public HoldPlan? PlanWait(QueuedWork work, WaitingWork needs, IEnumerable<SlaveView> agents, DateTimeOffset waitingSince)
@@ -139,7 +144,7 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
     };
 
     /// <summary>The view is older than the scheduler's own state, so the two are merged.</summary>
-    private Candidate Open(QueuedWork work, WaitingWork needs, SlaveView agent, DateTimeOffset waitingSince)
+    private Candidate Open(QueuedWork work, WaitingWork needs, SlaveView agent, DateTimeOffset waitingSince, QuotaRoom? quota = null)
     {
         var id = agent.Info.Id!.Value.Value;
         var isOwn = agent.Tasks.ToLookup(task => task.FrameworkId.Value == context.FrameworkId);
@@ -162,7 +167,7 @@ internal sealed class RoomSearch(QueueContext context, AgentFacts facts, ILookup
         var foreign = isOwn[false].Where(task => !task.State.IsTerminal()).Select(ForeignOccupant);
         occupants.AddRange(foreign.Where(one => one.StartedAt > waitingSince));
         occupants.AddRange(WithinLimitOf(work).Where(one => one.Agent != id).Select(one => one.Task));
-        return new(agent, new(needs.NeedsOn(id, isConnected: true), free, occupants, _quota, _budgets));
+        return new(agent, new(needs.NeedsOn(id, isConnected: true), free, occupants, quota ?? _quota, _budgets));
     }
 
     /// <summary>The tasks on any agent whose end can make room in a limit of the work's role, the cheapest first.</summary>

@@ -25,6 +25,9 @@ internal sealed class Waiter(DateTimeOffset now)
     /// <summary>Until then the work may preempt, but not wait in a hold.</summary>
     public DateTimeOffset RestsUntil { get; private set; }
 
+    /// <summary>The last search would have found room, had no role a guarantee.</summary>
+    public bool IsBehindGuarantee { get; set; }
+
     public void Searched(TimeSpan maxPause, DateTimeOffset at)
     {
         NextSearchAt = at + _searchPause;

@@ -162,6 +162,9 @@ internal sealed class WorkQueue
         return (hold.Awaited > 0, living == victims.Length, victims.IsEmpty, living);
     }
 
+    /// <inheritdoc cref="Waiter.IsBehindGuarantee"/>
+    public bool IsBehindGuarantee(string key) => _waiters.GetValueOrDefault(key)?.IsBehindGuarantee == true;
+
     private Waiter WaiterOf(string key)
     {
         _waiters.TryAdd(key, new(_now));

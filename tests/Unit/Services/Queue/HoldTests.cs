@@ -96,6 +96,18 @@ public sealed class HoldTests
     }
 
     [Fact]
+    public void Work_that_may_not_preempt_a_guaranteed_task_names_the_guarantee()
+    {
+        var world = new QueueWorld(1);
+        world.Cluster.Quotas["ads"] = new() { Guarantees = [new("cpus", 1)] };
+        world.Run("spare", "'role': 'ads', 'priority': -10, 'preemptible': true");
+        world.Run("urgent", "'role': 'shop'");
+        world.Pass(10);
+
+        Assert.StartsWith("another role's guarantee keeps the room", HoldReasonOf(world, "urgent"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_hold_behind_another_teams_preemptible_task_names_the_grant()
     {
         var world = new QueueWorld(1);
