@@ -25,7 +25,10 @@ internal sealed class EndedJobs(SchedulerState state, JobBook book, StorageLedge
 
         // A run that was asked for before the last change may have executed the former definition.
         bool HasRunDefinition(JobRun run) => run.PlannedAt >= job.Definition.Version
-            && run is { LaunchedAt: not null } or { Array.Succeeded: > 0 } or { Array.Failed: > 0 };
+            && (run is { LaunchedAt: not null } or { Array.Succeeded: > 0 } or { Array.Failed: > 0 } || IsStoppedBatch(run));
+
+        // A batch exists for its one run, and a person has given that up.
+        bool IsStoppedBatch(JobRun run) => job.Definition.Lines > 0 && run.State == JobRunState.Stopped;
     }
 
     private static IEnumerable<string> NamedBy(Job job)

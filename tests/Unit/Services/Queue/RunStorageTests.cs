@@ -117,6 +117,21 @@ public sealed class RunStorageTests
     }
 
     [Fact]
+    public void A_batch_that_was_stopped_before_its_first_line_gives_way()
+    {
+        _world.Put("given-up", $"'lines': 1, 'cpus': 50, {Large}");
+        _world.Do(new(JobAction.AddLines, "given-up") { Lines = [new(1, "true")] });
+        _world.Start("given-up");
+        _world.Act(JobAction.StopRun, "given-up");
+        Age();
+        LeaveRoom(0);
+
+        _world.Put("new", Large);
+
+        Assert.Equal("new", Jobs);
+    }
+
+    [Fact]
     public void Work_in_an_overfull_share_can_be_repaired_but_not_enlarged()
     {
         var larger = $"{Large}, 'labels': {{'L': '{new string('x', 50_000)}'}}";
