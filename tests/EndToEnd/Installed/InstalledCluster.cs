@@ -29,7 +29,7 @@ public sealed class InstalledCluster : IAsyncLifetime
     private readonly List<SystemdMachine> _machines = [];
     private TestNetwork? _network;
 
-    /// <summary>An image with PostgreSQL, Python, Redis and BusyBox, in a registry on the first machine.</summary>
+    /// <summary>An image with PostgreSQL, Python, Redis, nginx and BusyBox, in a registry on the first machine.</summary>
     public string Image => $"{First.Address}:5000/tools:1";
 
     /// <summary>The folder that both machines have at <c>/srv/shared</c>.</summary>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# image.sh NAME: pushes an image with this machine's PostgreSQL, Python, Redis and users, for tests that cannot pull one.
+# image.sh NAME: pushes an image with this machine's PostgreSQL, Python, Redis, nginx and users, for tests that cannot pull one.
 set -euo pipefail
 umask 022
 
@@ -18,7 +18,7 @@ add() {
 
 postgres="$(printf '%s\n' /usr/lib/postgresql/* | sort -V | tail -1)"
 python="$(basename "$(readlink -f /usr/bin/python3)")"
-add /usr/bin/{busybox,python3,redis-check-rdb,redis-cli,printenv,setpriv} /etc/{passwd,group}
+add /usr/bin/{busybox,python3,redis-check-rdb,redis-cli,printenv,setpriv} /usr/sbin/nginx /etc/{passwd,group}
 add "$postgres"/bin/{postgres,initdb,psql} "$postgres"/lib/{plpgsql,dict_snowball}.so "/usr/lib/$python"/lib-dynload/*.so
 tar -C / --exclude='config-3*' --exclude=test --exclude=lib-dynload --exclude=man -cf - \
     "usr/lib/$python" "usr/share/postgresql/${postgres##*/}" usr/share/zoneinfo usr/lib/locale/C.utf8 | tar -C "$root" -xf -

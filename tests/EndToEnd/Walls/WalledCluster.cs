@@ -8,7 +8,7 @@ namespace MesosOrleans.Tests.EndToEnd.Walls;
 
 /// <summary>
 /// A secure cluster with two agents and two teams, for which no machine has an account: ada is in <c>shop</c>, and bob in <c>ads</c>.
-/// The image <see cref="Image"/> has this machine's PostgreSQL, Redis and nginx.
+/// The image <see cref="Image"/> has BusyBox, and the users alice and postgres.
 /// </summary>
 public sealed class WalledCluster : IAsyncLifetime
 {
@@ -135,11 +135,11 @@ public sealed class WalledCluster : IAsyncLifetime
         var root = $"{Mesos.Folder}/images/{Image}";
         RootFilesystem.Make(root);
         const string Script = """
-            set -e; cd "$1"; sh "$2/tests/EndToEnd/Services/Compose/make-image.sh"
+            set -e; cd "$1"
             for applet in $(bin/busybox --list); do [ -e bin/$applet ] || ln -s busybox bin/$applet; done
             echo 'postgres:x:999:999::/tmp:/bin/sh' >> etc/passwd; echo 'postgres:x:999:' >> etc/group
             """;
-        await using var shell = TestShell.Start(Script, root, Repository.Root);
+        await using var shell = TestShell.Start(Script, root);
         Assert.True(await shell.Exit() == 0, shell.Output);
     }
 }
