@@ -38,6 +38,10 @@ internal sealed class TeamDirectory
         }
     }
 
+    /// <summary>Writes a file of this folder. On a full disk, the agent goes on with what it has in memory.</summary>
+    public static void Save(string path, string text) =>
+        DiskSpace.TryWrite(() => AtomicFile.Write(path, Encoding.UTF8.GetBytes(text), options: AtomicWrite.CreateDirectory));
+
     public TeamIdentity? Find(string? user) => user is null ? null : _teams.GetValueOrDefault(user);
 
     /// <summary>The team's user in whose range this ID lies. No account of the machine has such an ID.</summary>

@@ -5,9 +5,9 @@ using MesosOrleans.AgentHost.Sandboxes;
 namespace MesosOrleans.AgentHost.Teams;
 
 /// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskBlame"/>.</summary>
-internal sealed class TeamDiskService(
+internal sealed partial class TeamDiskService(
     TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, TeamDiskSettings settings, ContainerRunsService runs,
-    IGarbageCollector collector, TimeProvider time) : BackgroundService
+    IGarbageCollector collector, TimeProvider time, ILogger<TeamDiskService> log) : BackgroundService
 {
     private const int LargeSandboxBytes = 1 << 20, MaxSandboxes = 4096;
 
@@ -43,7 +43,17 @@ internal sealed class TeamDiskService(
         }
     }
 
-    private void TryLook() => Routes.RouteStore.Try(() => UsedByOthers());
+    private void TryLook()
+    {
+        try
+        {
+            UsedByOthers();
+        }
+        catch (IOException e)
+        {
+            LogNotMeasured(log, e.Message);
+        }
+    }
 
     private void Look(decimal used, bool measuresRunning)
     {
@@ -85,8 +95,9 @@ internal sealed class TeamDiskService(
         var overfull = volumes.Measure(disk);
         foreach (var (container, own) in running)
         {
-            var (bytes, allowed) = (meter.OwnBytesOf(container, bytesPerFile: 0), TeamDiskMeter.AllowedBytesOf(container));
-            if (allowed > 0 && bytes > allowed && !container.Mark.RunsGroups)
+            var bytes = meter.OwnBytesOf(container, bytesPerFile: 0);
+            var allowed = TeamDiskMeter.AllowedBytesOf(container);
+            if (bytes > allowed && HasLimit(container))
                 runs.Limit(container.Id, $"Disk usage ({bytes / 1024}KB) exceeds quota ({allowed / 1024}KB)");
 
             if (disk.BytesPerFile > 0) bytes = meter.OwnBytesOf(container, disk.BytesPerFile);
@@ -99,6 +110,18 @@ internal sealed class TeamDiskService(
 
         foreach (var idle in overfull.Values) yield return idle;
     }
+
+    /// <summary>A pod's executor always has some disk. Its empty volumes are limited only if each container has some too.</summary>
+    private bool HasLimit(TeamContainer container)
+    {
+        if (!container.Mark.RunsGroups) return TeamDiskMeter.AllowedBytesOf(container) > 0;
+
+        var nested = teams.Running.Where(one => one.Parent == container.Id).ToList();
+        return nested is [_, ..] && nested.TrueForAll(HasLimit);
+    }
+
+    [LoggerMessage(7862, LogLevel.Warning, "The teams' use of the disk is unknown: {Reason}")]
+    private static partial void LogNotMeasured(ILogger log, string reason);
 }
 
 /// <param name="WorkDirectory">A full path.</param>

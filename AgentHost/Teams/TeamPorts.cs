@@ -1,4 +1,3 @@
-using MesosOrleans.AgentHost.Routes;
 using MesosOrleans.Protocol;
 using MesosOrleans.Values;
 
@@ -39,7 +38,7 @@ internal sealed class TeamPorts(Ranges ofAgent, string folder)
         if (Find(name).Text == text) return false;
 
         _grants[name] = Parse(text);
-        RouteStore.Try(() => RouteStore.Write(PathOf(name), text));
+        TeamDirectory.Save(PathOf(name), text);
         return true;
     }
 

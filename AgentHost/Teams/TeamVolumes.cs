@@ -54,7 +54,8 @@ internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachm
         List<string> directories = [];
         foreach (var volume in WritableIn(container.Resources))
         {
-            var (directory, size) = (_layout.DirectoryOf(volume), TeamDiskMeter.BytesOf(Resources.Of(volume)));
+            var directory = _layout.DirectoryOf(volume);
+            var size = TeamDiskMeter.BytesOf(Resources.Of(volume));
             var known = _volumes.GetValueOrDefault(directory);
             _volumes[directory] = (container.Mark.Cgroup, size, known.Excess);
             if (_volumes[directory] != known) Save();
@@ -81,7 +82,7 @@ internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachm
     private void Save()
     {
         var text = string.Concat(_volumes.Select(one => $"{one.Value.Team} {one.Value.Size} {one.Key}\n"));
-        Routes.RouteStore.Try(() => Routes.RouteStore.Write(_file, text));
+        TeamDirectory.Save(_file, text);
     }
 
     private static IEnumerable<Resource> WritableIn(Resources resources) =>

@@ -17,6 +17,9 @@ internal static class BatchFlags
     public static readonly Flag<decimal> Mem =
         Flag.Of("mem", MegabytesText.Kind, "32", "Memory that each command needs, in MB or as in 2G.").FromCommandLineOnly();
 
+    public static readonly Flag<decimal> Disk =
+        Flag.Of("disk", MegabytesText.Kind, "0", "Disk that each command needs, in MB or as in 2G.").FromCommandLineOnly();
+
     public static readonly Flag<decimal> Gpus =
         Flag.Of("gpus", Tasks.TaskFlags.GpuCount, "0", "Whole GPUs that each command needs.").FromCommandLineOnly();
 
@@ -47,7 +50,8 @@ internal static class BatchFlags
     public static readonly FlagSet Set = new FlagSet("mesos batch",
         "Runs each line of a file as a task, across the cluster. Skips blank lines and # comments. Use - for standard input.",
         [ClusterFlags.Master, .. ClusterFlags.Access, ExecuteFlags.Role, ExecuteFlags.User, ExecuteFlags.Checkpoint,
-            Jobs, Cpus, Mem, Gpus, Tasks.TaskFlags.Environment, Out, Retries, Name, FailoverTimeout, .. OfJob, ClusterFlags.Json], "FILE")
+            Jobs, Cpus, Mem, Disk, Gpus, Tasks.TaskFlags.Environment, Out, Retries, Name, FailoverTimeout, .. OfJob, ClusterFlags.Json],
+        "FILE")
         .WithRule(OneFile).WithRule(AsksForSomething).WithRule(FitsItsMode);
 
     /// <summary>Whether the cluster keeps the lines as a job. Otherwise this command is their framework.</summary>
@@ -55,7 +59,7 @@ internal static class BatchFlags
 
     public static Resources WantedBy(FlagValues values) => Resources.Of(
         Resource.Scalar("cpus", Milli(values.Get(Cpus))), Resource.Scalar("mem", Milli(values.Get(Mem))),
-        Resource.Scalar("gpus", Milli(values.Get(Gpus))));
+        Resource.Scalar("disk", Milli(values.Get(Disk))), Resource.Scalar("gpus", Milli(values.Get(Gpus))));
 
     private static long Milli(decimal value) => (long)decimal.Round(value * 1000);
 

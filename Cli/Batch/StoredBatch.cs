@@ -25,6 +25,7 @@ internal sealed class StoredBatch(ServiceSession session, ImmutableArray<BatchLi
         ["id"] = BatchFlags.Name,
         ["cpus"] = BatchFlags.Cpus,
         ["mem"] = BatchFlags.Mem,
+        ["disk"] = BatchFlags.Disk,
         ["gpus"] = BatchFlags.Gpus,
         ["parallelism"] = BatchFlags.Jobs,
         ["env"] = TaskFlags.Environment,
@@ -87,6 +88,7 @@ internal sealed class StoredBatch(ServiceSession session, ImmutableArray<BatchLi
         job["lines"] = lines.Length;
         job["cpus"] = _values.Get(BatchFlags.Cpus);
         job["mem"] = _values.Get(BatchFlags.Mem);
+        job["disk"] = _values.Get(BatchFlags.Disk);
         job["gpus"] = _values.Get(BatchFlags.Gpus);
         job["parallelism"] = _values.Get(BatchFlags.Jobs);
         job["retries"] = _values.Get(BatchFlags.Retries);

@@ -60,6 +60,7 @@ internal static class TeamCommands
             $"Unix user: {team.UnixUser}, with the IDs from {team.FirstId}",
             $"Members:   {ListOf(team.Members.Concat(team.Groups.Select(group => $"the group {group}")))}",
             $"Rights:    {ListOf(team.DescribeRights())}",
+            $"Memory:    {team.UsedMem:0} MB in use",
         ];
         var text = string.Concat(lines.Select(line => TerminalText.Escape(line) + "\n"));
         if (!team.ResourceNames().Any()) return text;

@@ -201,7 +201,7 @@ internal sealed class ServiceSession : IDisposable
             RefusalCodes.NotFound when _group == "volumes" => "\n'mesos volumes list' and 'mesos volumes operations' show the names.",
             RefusalCodes.NotFound or RefusalCodes.NoRoute => $"\n'mesos {_group} list' shows the full names.",
             RefusalCodes.Forbidden when locate is not null =>
-                "\nUse your own role, user and names; see 'mesos whoami'. For a user of the image, give its container the type DOCKER.",
+                "\nUse your own role and user, which 'mesos whoami' shows, and a name that no other owner's work has.",
             _ => "",
         });
     }

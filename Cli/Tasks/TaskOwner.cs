@@ -17,8 +17,16 @@ internal sealed record TaskOwner(string Role, string User)
         if (!values.IsGiven(ExecuteFlags.Role) && login?.Roles is [var onlyRole]) role = onlyRole;
         if (login?.UnixUsers is [var onlyUser]) user ??= onlyUser;
 
+        if (login?.Kind == "operator" && values.IsGiven(ExecuteFlags.Role)) user ??= await ReadUserOfTeam(master, role, cancel);
         user ??= hasImage ? "" : await OwnUser.Find(values, master, cancel);
         return new(role, user);
+    }
+
+    /// <summary>An operator's task in a team's role runs inside that team's walls.</summary>
+    private static async Task<string?> ReadUserOfTeam(MasterHttp master, string role, CancellationToken cancel)
+    {
+        var teams = (await master.Get("v2/teams", cancel)).Read<TeamAnswer[]>();
+        return Array.Find(teams, team => team.Name == role.Split('/')[0])?.UnixUser;
     }
 
     private static async Task<UserAnswer?> ReadLogin(MasterHttp master, CancellationToken cancel)

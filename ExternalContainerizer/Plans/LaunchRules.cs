@@ -63,6 +63,7 @@ internal static class LaunchRules
         plan = WithCommand(plan, command);
         plan = WithImageRules(plan, launch, container);
         plan = RunOptions.Apply(plan, command.Container is { } old ? [.. old.Options] : []);
+        plan = ContainerSupport.UserInImage(command) is { } user ? RunOptions.Apply(plan, "user", user) : plan;
         plan = container is null ? plan : WithContainer(plan, container, resources);
         plan = WithListenAddress(plan, variable(ListenVariable), settings);
         plan = WithSharedMemory(plan, variable(ContainerSupport.SharedMemoryVariable));

@@ -20,6 +20,10 @@ internal sealed record RoleUsage
     /// <summary>Reserved or allocated, counted once.</summary>
     [Id(4)]
     public Dictionary<string, double> Consumed { get; init; } = [];
+
+    /// <summary>The megabytes that a team's tasks really use, as the agents have reported. It is 0 for any other role.</summary>
+    [Id(5)]
+    public double UsedMem { get; init; }
 }
 
 /// <summary>The roles that have quota, reservations or resources, with their ancestors, and the scalars of all admitted slaves.</summary>

@@ -17,8 +17,6 @@ internal sealed record TeamUse([property: Id(0)] string Cgroup, [property: Id(1)
 /// <summary>The answer to a <see cref="TeamUse"/>.</summary>
 /// <param name="Cgroup">The same name.</param>
 /// <param name="Limit">Of the team's quota, or null.</param>
-/// <param name="Elsewhere">What the team uses in all its other cgroups.</param>
 /// <param name="MustShed">The team is above its limit, and this cgroup is furthest above its requests.</param>
 [GenerateSerializer, Immutable, Alias("mesos.TeamShare")]
-internal sealed record TeamShare(
-    [property: Id(0)] string Cgroup, [property: Id(1)] double? Limit, [property: Id(2)] double Elsewhere, [property: Id(3)] bool MustShed);
+internal sealed record TeamShare([property: Id(0)] string Cgroup, [property: Id(1)] double? Limit, [property: Id(2)] bool MustShed);

@@ -37,7 +37,6 @@ internal sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IInternal
     private readonly WatchedFileStore<Whitelist>? _whitelistFile;
     private readonly LatencyInstruments _latency;
     private readonly AllocatorInstruments _instruments;
-    private readonly MemoryPools _memory = new();
     private long? _since;
     private Whitelist _whitelist = Whitelist.Everybody;
     private Task _gathering = Task.CompletedTask;
@@ -176,13 +175,13 @@ internal sealed partial class AllocatorGrain : Grain, IAllocatorGrain, IInternal
     async Task<ImmutableArray<TeamShare>> IInternalAllocatorGrain.ShareMemory(SlaveId agent, ImmutableArray<TeamUse> uses)
     {
         await _quota.EnsureLoaded();
-        return [.. uses.Select(use => _memory.Report(agent, use, _allocator.Quotas, _time.GetUtcNow()))];
+        return [.. uses.Select(use => _quota.Memory.Report(agent, use, _allocator.Quotas, _time.GetUtcNow()))];
     }
 
     async Task<UsageReport> IInternalAllocatorGrain.ReadUsage()
     {
         await _quota.EnsureLoaded();
-        return _allocator.MeasureUsage();
+        return _quota.MeasureUsage();
     }
 
     async Task<QuotaRefusal?> IInternalAllocatorGrain.UpdateQuota(QuotaUpdate update)

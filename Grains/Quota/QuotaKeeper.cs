@@ -22,6 +22,10 @@ internal sealed class QuotaKeeper(
 
     public QuotaAudit Audit { get; } = new(allocator, intake);
 
+    public MemoryPools Memory { get; } = new();
+
+    public UsageReport MeasureUsage() => Memory.AddTo(allocator.MeasureUsage(), time.GetUtcNow());
+
     public void Dispose() => _turn.Dispose();
 
     public Task EnsureLoaded() => _isLoaded ? Task.CompletedTask : InTurn(Load);
@@ -30,7 +34,7 @@ internal sealed class QuotaKeeper(
     {
         var records = await Load();
         await RunAudit();
-        if (QuotaRules.Validate(allocator.Quotas, update, allocator.MeasureUsage(), settings) is { } refusal)
+        if (QuotaRules.Validate(allocator.Quotas, update, MeasureUsage(), settings) is { } refusal)
         {
             return refusal;
         }

@@ -30,7 +30,7 @@ internal static class QuotaRules
         foreach (var (role, quota) in update.Quotas.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             if ((ValidateRole(role, quota, quotas.ContainsKey(role), update.Kind, settings)
-                ?? (update is { Force: false, Kind: QuotaUpdateKind.Update } ? ValidateConsumed(role, quota, usage) : null)) is { } problem)
+                ?? (update is { Force: false, Kind: QuotaUpdateKind.Update } ? ValidateUse(role, quota, usage) : null)) is { } problem)
             {
                 return new(problem);
             }
@@ -65,6 +65,16 @@ internal static class QuotaRules
         : hasQuota && kind == QuotaUpdateKind.Set ? $"Role '{role}' already has quota; change it with UPDATE_QUOTA"
         : kind == QuotaUpdateKind.Remove ? $"Role '{role}' has no quota set"
         : null;
+
+    private static string? ValidateUse(string role, RoleQuota quota, UsageReport usage)
+    {
+        if (ValidateConsumed(role, quota, usage) is { } problem) return problem;
+
+        var used = usage.Roles.GetValueOrDefault(role)?.UsedMem ?? 0;
+        return quota.Limits.TryGetValue("mem", out var limit) && used > limit
+            ? Invariant($"The tasks of role '{role}' use 'mem:{used}', so the limit 'mem:{limit}' would end some{UseForce}")
+            : null;
+    }
 
     private static string? ValidateConsumed(string role, RoleQuota quota, UsageReport usage) => (
         from name in quota.Names

@@ -67,7 +67,8 @@ internal sealed class TeamNames(string team, IReadOnlyCollection<string> outerNa
     private void QualifyInside(JsonObject node, string written)
     {
         var id = Qualify(written);
-        var (writtenGroup, group) = (ServiceIds.Parent(written), ServiceIds.Parent(id));
+        var writtenGroup = ServiceIds.Parent(written);
+        var group = ServiceIds.Parent(id);
         foreach (var field in References) Rewrite(node[field], name => QualifyReference(name, writtenGroup, group));
         Rewrite(node["uses"], name => QualifyUse(name, writtenGroup, group));
 

@@ -30,6 +30,9 @@ internal sealed record TeamAnswer(string Name, string UnixUser, uint FirstId)
     /// <summary>What counts against its quota now, with the roles below it.</summary>
     public required Dictionary<string, double> Consumed { get; init; }
 
+    /// <summary>The megabytes that its tasks really use.</summary>
+    public required double UsedMem { get; init; }
+
     /// <summary>The grants in words, or none.</summary>
     public IEnumerable<string> DescribeRights()
     {

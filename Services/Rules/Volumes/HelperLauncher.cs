@@ -32,6 +32,10 @@ internal sealed class HelperLauncher(
         if (misfit?.Describe() is not { } text) return;
 
         var obstacle = $"{pool.Offer.Hostname} {(text.IsState ? "is" : "has")} {text.Words}";
+
+        // Offers are cut to fit a quota, so the agent may have much more.
+        var role = operation.Owner.Role;
+        if (misfit is Misfit.TooLittle && state.Agents.HasLimit(role)) obstacle += $" within the quota of role '{role}'";
         if (side == HelperSide.Target && RulesOutNamedAgent(operation, misfit))
         {
             rules.Abort(operation, VolumeOperationState.Failed, $"{obstacle}.");

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Protocol;
 using MesosOrleans.Security;
 using MesosOrleans.Services.Definitions;
 using MesosOrleans.Silo.Security;
@@ -21,7 +22,7 @@ internal static class TeamDefaults
         foreach (var (definition, id) in DefinitionsIn(body, ServiceIds.Join(request.Parts)))
         {
             if (Accepted(definition) is null) Fill(definition, "role", Only(member?.Roles) ?? TeamOf(view, id)?.Name);
-            if (view.GroupOf(request.Principal) is not null) PassUserToImage(definition, member!);
+            if (view.GroupOf(request.Principal) is not null) PassUsersToImages(definition, member!);
 
             var team = TeamOf(view, definition["role"]?.ToString() ?? "");
             Fill(definition, "user", Only(member?.UnixUsers) ?? team?.UnixUser);
@@ -40,15 +41,21 @@ internal static class TeamDefaults
     }
 
     /// <summary>A member who names a user that is not its own means one of the image's, as under Docker.</summary>
-    private static void PassUserToImage(JsonObject definition, StoredUser member)
+    private static void PassUsersToImages(JsonObject definition, StoredUser member)
     {
-        if (definition["user"] is not JsonValue user || member.UnixUsers.Contains(user.ToString())) return;
-        if (definition["container"] is not JsonObject container || container["docker"] is not JsonObject docker) return;
-        if (container["type"]?.ToString() is not (null or "DOCKER")) return;
-        if ((docker["parameters"] ??= new JsonArray()) is not JsonArray list) return;
+        if ((definition["container"] as JsonObject)?["docker"] is JsonObject) PassUser(definition, "env", member);
 
-        list.Add(new JsonObject { ["key"] = "user", ["value"] = user.ToString() });
-        definition.Remove("user");
+        var containers = (definition["containers"] as JsonArray ?? []).OfType<JsonObject>();
+        foreach (var container in containers.Where(one => one["image"] is not null)) PassUser(container, "environment", member);
+    }
+
+    private static void PassUser(JsonObject owner, string variablesField, StoredUser member)
+    {
+        if (owner["user"] is not JsonValue user || member.UnixUsers.Contains(user.ToString())) return;
+        if ((owner[variablesField] ??= new JsonObject()) is not JsonObject variables) return;
+
+        variables[ContainerSupport.UserVariable] = user.ToString();
+        owner.Remove("user");
     }
 
     private static JsonNode? Accepted(JsonObject definition) =>

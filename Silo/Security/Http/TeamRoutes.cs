@@ -139,6 +139,7 @@ internal sealed class TeamRoutes(
                 Guarantees = used?.Quota.Guarantees.ToDictionary() ?? [],
                 Limits = used?.Quota.Limits.ToDictionary() ?? [],
                 Consumed = used?.Consumed ?? [],
+                UsedMem = used?.UsedMem ?? 0,
             };
         }
     }

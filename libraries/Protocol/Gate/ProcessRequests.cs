@@ -76,8 +76,10 @@ internal static class ProcessRequests
         if (container?.Docker is { Privileged: true }) yield return new("privileged", "true");
         if (container?.Docker?.VolumeDriver is { Length: > 0 } driver) yield return new("volume-driver", driver);
 
-        // A task without an image has no seccomp profile to lift.
+        // A task without an image has no other user, and no seccomp profile to lift.
         hasImage |= command.Container is not null || container is { Docker: not null } or { Mesos.Image: not null };
+        if (hasImage && ContainerSupport.UserInImage(command) is { } user) yield return new("user", user);
+
         var seccomp = container?.LinuxInfo?.Seccomp;
         if (hasImage && seccomp is { Unconfined: true }) yield return new("security-opt", "seccomp=unconfined");
         if (seccomp is { ProfileName.Length: > 0 }) yield return new("security-opt", "seccomp=" + seccomp.ProfileName);

@@ -9,6 +9,9 @@ internal static class ContainerSupport
     /// <summary>Among the variables of root's command, this makes the image's own user count.</summary>
     public const string ImageUserVariable = "MESOS_IMAGE_USER";
 
+    /// <summary>Among a command's variables, this means the Docker parameter <c>user</c>, for any type of container.</summary>
+    public const string UserVariable = "MESOS_CONTAINER_USER";
+
     /// <summary>Tells a containerizer program the DNS server of a container that names none.</summary>
     public const string ResolverVariable = "MESOS_CONTAINER_RESOLVER";
 
@@ -25,6 +28,9 @@ internal static class ContainerSupport
     private const string UseCapOptions = "use the Docker parameters cap-add and cap-drop";
     private const string UseReference = "store it with 'mesos secret set', and give a secret of type REFERENCE";
     private const string UseConfigFile = "fetch .docker/config.json into the sandbox";
+
+    /// <summary>The value of <see cref="UserVariable"/>, or null.</summary>
+    public static string? UserInImage(CommandInfo command) => command.Environment.FirstOrDefault(one => one.Name == UserVariable)?.Value;
 
     /// <summary>The master refuses the fields that can hold secrets, so that they are never stored or displayed.</summary>
     public static string? ValidateSecrets(ContainerInfo? container) => container is null

@@ -101,6 +101,9 @@ public sealed class TeamLimitTests
         Assert.Contains("is above the quota of role 'labs', 300", above.Errors, StringComparison.Ordinal);
         Assert.Equal("here", await _cluster.Exec("ada", "calm", "echo here"));
 
+        await Eventually.Holds("its use is known", async () => (double)(await Mesos.Json("team show labs", "kim"))["usedMem"]! >= 120);
+        await Mesos.Refused("would end some", "quota set labs --limit='mem:100'");
+
         var holds = Quote(Take(220, "import time; time.sleep(100000)"));
         var far = await Mesos.Try("job run -", "kim", $"{{id: far, cpus: 0.1, mem: 32, {On(B)}, {Burst} cmd: {holds} }}");
         Assert.Contains("Memory limit exceeded", far.Errors, StringComparison.Ordinal);
@@ -122,6 +125,24 @@ public sealed class TeamLimitTests
         var answer = await _cluster.TryJob("bob", name, script, fields + "disk: 4,");
 
         Assert.Matches(@"Disk usage \([56]\d\d\dKB\) exceeds quota \(4096KB\)", answer.Errors);
+    }
+
+    [Fact]
+    public async Task A_pods_empty_volume_and_a_batchs_line_are_held_to_their_disk()
+    {
+        const string Write = "head -c 20000000 /dev/zero > v/big; exec sleep 100000";
+        await Mesos.Run("service run - --no-wait", "bob", $$"""
+            {id: spills, volumes: [{name: v}], containers: [{name: main, resources: {cpus: 0.1, mem: 64, disk: 4},
+             image: {kind: DOCKER, id: '{{Image}}'}, volumeMounts: [{name: v, mountPath: v}], exec: {command: {shell: '{{Write}}'} } }]}
+            """);
+
+        var batch = await Mesos.Try("batch - --disk=4 --cpus=0.1 --out=spilled", "bob", $"mkdir v; {Write}");
+
+        var summary = await File.ReadAllTextAsync($"{Mesos.Folder}/spilled/summary.tsv");
+        Assert.Contains("exceeds quota (4096KB)", batch.Errors + summary, StringComparison.Ordinal);
+        await Eventually.Holds("the pod has failed", async () =>
+            (await Mesos.Run("service status spills --json", "bob")).Contains("exceeds quota (14336KB)", StringComparison.Ordinal));
+        await Stop("bob", "spills");
     }
 
     [Fact]

@@ -62,6 +62,7 @@ public sealed class TeamNameTests
         await Mesos.Refused("add --force", "service stop --group farm", "joe");
 
         Assert.Equal("team-farm", await _cluster.Exec("joe", "tool", "id -un"));
+        Assert.Equal("team-farm", await Mesos.Run("execute --name=who --role=farm --command='id -un'"));
         await Mesos.Run("service stop --group farm --force", "joe");
         await Mesos.Run("service run --name=pay/api --command=true --instances=0");
         await Mesos.Refused("/pay/api of role '*' is in the way", "team add pay");

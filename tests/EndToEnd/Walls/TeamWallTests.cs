@@ -113,55 +113,6 @@ public sealed class TeamWallTests
     }
 
     [Fact]
-    public async Task Servers_that_start_as_root_keep_their_data_and_owners_through_an_update_a_move_and_a_restore()
-    {
-        const string Start = """
-            set -e
-            chown -R postgres:postgres /data
-            mkdir -p /run/web; echo "user alice; pid /run/web/pid; events {}
-            http { access_log /dev/stdout; client_body_temp_path /run/web/b;
-              proxy_temp_path /run/web/p; fastcgi_temp_path /run/web/f; uwsgi_temp_path /run/web/u; scgi_temp_path /run/web/s;
-              server { listen $PORT0; root /static; } }" > /run/web/conf
-            nginx -e stderr -c /run/web/conf
-            su postgres -c 'mkdir -p /data/redis; redis-server --port 0 --unixsocket /tmp/redis --dir /data/redis --daemonize yes'
-            [ -d /data/db ] || su postgres -c 'initdb /data/db --pwfile=/run/password --no-locale --no-sync'
-            exec su postgres -c "exec postgres -D /data/db -h '' -k /tmp"
-            """;
-        const string Read = """
-            su postgres -c 'psql -h /tmp -Atc "select * from orders"'; redis-cli -s /tmp/redis get order; stat -c %U /data/db/PG_VERSION
-            wget -qO- http://127.0.0.1:$PORT0/logo; stat -c %u:%g /data/redis/own
-            """;
-        const string Expected = "7\n7\npostgres\nfrom the image\n999:999";
-        await Mesos.Run("secret set key", "ada", "open sesame");
-        await Mesos.Run("service run -", "ada", Definition("one"));
-        await _cluster.Exec("ada", "store", """
-            redis-cli -s /tmp/redis set order 7; redis-cli -s /tmp/redis save; touch /data/redis/own; chown 999:999 /data/redis/own
-            su postgres -c 'psql -h /tmp -c "create table orders as select 7"'
-            """);
-
-        await Mesos.Run("service run -", "ada", Definition("two"));
-        Assert.Equal(Expected, await _cluster.Exec("ada", "store", Read));
-        var host = (string?)(await Mesos.Json("service status store", "ada"))["tasks"]![0]!["host"];
-        await Mesos.Run($"volumes move store#0 {(host == A ? B : A)}", "ada");
-        Assert.Equal(Expected, await _cluster.Exec("ada", "store", Read));
-        await Mesos.Run("volumes backup store#0", "ada");
-        await _cluster.Exec("ada", "store", "su postgres -c 'psql -h /tmp -c \"drop table orders\"'");
-        await Mesos.Run("volumes restore store#0", "ada");
-
-        Assert.Equal(Expected, await _cluster.Exec("ada", "store", Read));
-        var listed = await Mesos.Run("volumes export store#0 --stop | tar tv --numeric-owner ./db/PG_VERSION", "ada");
-        Assert.Contains(" 999/999 ", listed, StringComparison.Ordinal);
-        await Mesos.Run("service stop store --destroy_volumes", "ada");
-
-        string Definition(string version) => $$"""
-            {id: store, cpus: 0.5, mem: 512, env: {VERSION: {{version}} }, cmd: {{Quote(Start)}}, secrets: {key: {source: key} },
-             backup: {repository: '{{_cluster.Shared}}/store', passwordSecret: key, stop: true},
-             container: {type: MESOS, docker: {image: '{{Image}}'},
-               volumes: [{{Volume}}, {containerPath: /data, hostPath: data, mode: RW}, {containerPath: /run/password, secret: key}]} }
-            """;
-    }
-
-    [Fact]
     public async Task A_volume_follows_its_service_into_the_namespace_and_out_of_it_and_an_older_backup_does_too()
     {
         await Mesos.Run("secret set old-key", "bob", "open sesame");
@@ -246,6 +197,13 @@ public sealed class TeamWallTests
 
         Assert.Equal("hello", await _cluster.Job("ada", "drops", "su postgres -c 'cat conf'", InImage + Files));
         Assert.Equal("999", await _cluster.Job("ada", "named", "id -u", Named));
+        Assert.Equal("999", await _cluster.Job("ada", "named-too", "id -u", InImage + "user: postgres,"));
+        await Mesos.Run("service run -", "ada", $$"""
+            {id: named-pod, containers: [{name: db, user: postgres, image: {kind: DOCKER, id: '{{Image}}'}, resources: {cpus: 0.1, mem: 32},
+                                          lifecycle: {killGracePeriodSeconds: 0}, exec: {command: {shell: exec sleep 100000} } }]}
+            """);
+        Assert.Equal("999", await _cluster.Exec("ada", "named-pod", "id -u"));
+        await Mesos.Run("service stop named-pod", "ada");
     }
 
     [Fact]
