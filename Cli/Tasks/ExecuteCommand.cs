@@ -31,6 +31,11 @@ internal static class ExecuteCommand
         try
         {
             var owner = await TaskOwner.Find(values, HasImage(task), master, limit.Token);
+            if (owner.UserInImage is { } user && task.Command is { } command)
+            {
+                var variables = command.Environment.Add(new(ContainerSupport.UserVariable, user));
+                task = task with { Command = command with { Environment = variables } };
+            }
 
             // The framework must still live while its task is being killed, so it is not made with the limit's token.
             var framework = new FrameworkInfo

@@ -9,12 +9,19 @@ namespace MesosOrleans.Cli.Tasks;
 /// <summary>The role and the Unix user of <c>mesos execute</c> and <c>mesos batch</c>. An empty user stands for the caller.</summary>
 internal sealed record TaskOwner(string Role, string User)
 {
+    /// <summary>In a team's role, a user other than the team's is one of the image.</summary>
+    public string? UserInImage { get; init; }
+
     /// <summary>A member gets its only role and its only Unix user, as its services and jobs do.</summary>
     public static async Task<TaskOwner> Find(FlagValues values, bool hasImage, MasterHttp master, CancellationToken cancel)
     {
         var (role, user) = (values.Get(ExecuteFlags.Role), values.Get(ExecuteFlags.User));
         var login = master.Credential is null ? null : await ReadLogin(master, cancel);
         if (!values.IsGiven(ExecuteFlags.Role) && login?.Roles is [var onlyRole]) role = onlyRole;
+        var isForeign = hasImage && user is not null && login?.UnixUsers.Contains(user) == false;
+        if (isForeign && await ReadUserOfTeam(master, role, cancel) is { } ofTeam && ofTeam != user)
+            return new(role, ofTeam) { UserInImage = user };
+
         if (login?.UnixUsers is [var onlyUser]) user ??= onlyUser;
 
         if (login?.Kind == "operator" && values.IsGiven(ExecuteFlags.Role)) user ??= await ReadUserOfTeam(master, role, cancel);

@@ -90,7 +90,9 @@ internal sealed class AppRoutes(MarathonRequest request)
             var isWhole = stored is null || !partial || AppUpdate.IsFullReport(given);
             if (isWhole) TeamDefaults.Apply(request, update);
 
-            return AddOmitted(update, stored, !isWhole, isPod);
+            var whole = AddOmitted(update, stored, !isWhole, isPod);
+            if (!isWhole) TeamDefaults.ApplyToChange(request, whole, update, stored!);
+            return whole;
         }
 
         string IdOf(JsonNode? app) => url ?? ServiceIds.Resolve((app as JsonObject)?["id"]?.ToString() ?? "");
