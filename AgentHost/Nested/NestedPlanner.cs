@@ -28,6 +28,9 @@ internal sealed record NestedPlan(NestedRecord Record, ContainerSpec Spec)
 
     public bool HasImage { get; init; }
 
+    /// <summary>The tasks of the parent that have not ended, in their order, with the container's own.</summary>
+    public ImmutableArray<TaskInfo> Group { get; init; } = [];
+
     public UserAccount? FindParentAccount() => ContainerUserClient.Account(ParentUser, ParentTeam);
 }
 
@@ -83,6 +86,7 @@ internal sealed class NestedPlanner(AgentRules rules, ContainerSettings settings
             Link = own is null ? $"containers/{name}" : task == own ? GroupPlace.Of(own.TaskId) : null,
             Volumes = task == own ? layout.NestedUsesOf(own) : [],
             ParentVolumes = parentVolumes,
+            Group = [.. executor.Launched.Values.Select(one => one.Info)],
             ParentUser = settings.UserOf(executor),
             ParentTeam = settings.TeamOf(executor),
             HasImage = hasImage,

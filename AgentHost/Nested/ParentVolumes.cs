@@ -49,7 +49,7 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
             {
                 if (!hasFolder) CreateFolder(folder, user);
                 hasFolder = true;
-                var mayChooseOwner = plan.ParentUser is null || (user is { KeepsOwners: true } && spec.User == plan.ParentUser);
+                var mayChooseOwner = plan.ParentUser is null || MayChooseInTeam(plan, user, volume, source);
                 var takesOwnership = persistent is { IsShared: false } && !isReadOnly && mayChooseOwner;
                 target = $"{folder}/{index}{VolumeLink.SuffixOf(takesOwnership, takesFiles: IsPrivate(source))}";
                 Mounts.BindAt(source.ProcPath, target, isReadOnly);
@@ -113,6 +113,24 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
         var top = DirectoryHandle.Open(persistent?.Directory ?? parentSandbox);
         var user = owner is null ? FileCredentials.Root : new FileCredentials(owner.UserId, owner.GroupId, [.. owner.Groups]);
         return user.Run(() => Descend(top, path, persistent));
+    }
+
+    /// <summary>
+    /// Of several containers that write to a volume, none takes it from another's user. A new volume goes to the first that names a user.
+    /// </summary>
+    private static bool MayChooseInTeam(NestedPlan plan, UserAccount? user, Volume volume, DirectoryHandle source)
+    {
+        if (user is not { KeepsOwners: true } || plan.Spec.User != plan.ParentUser) return false;
+
+        var writers = plan.Group.Where(task => task.Container?.Volumes.Any(IsWritten) == true).ToList();
+        if (writers.Count <= 1) return true;
+        if (FileStatusStore.Behind(source.ProcPath)?.UserId != user.UserId) return false;
+
+        var first = writers.Find(task => task.Command is { } command && ContainerSupport.UserInImage(command) is not null);
+        return first is null || first.TaskId.Value == plan.Record.Task;
+
+        bool IsWritten(Volume one) =>
+            one.Mode != VolumeMode.Ro && ContainerSupport.ParentPathOf(one) == ContainerSupport.ParentPathOf(volume);
     }
 
     /// <summary>Containers of several users can share only a directory that is open to them, and each must then keep its files.</summary>

@@ -54,6 +54,26 @@ internal static class VolumeOwnership
         }
     }
 
+    /// <summary>
+    /// An empty volume takes the owner of the image's directory that it covers, as under Docker. A volume's top is closed to other users,
+    /// and an entry point may give only a directory below it to the user that it becomes.
+    /// </summary>
+    /// <param name="plan">Of a container that runs as root in its team's namespace.</param>
+    /// <param name="ids">The team's.</param>
+    /// <param name="ownerInImage">Returns the ID inside the namespace for a path, or null.</param>
+    public static void GiveAsInImage(ContainerPlan plan, Linux.TeamIds ids, Func<string, uint?> ownerInImage)
+    {
+        foreach (var volume in plan.OwnedVolumes)
+        {
+            if (FileStatusStore.Behind(volume) is not { } top || top.UserId != ids.UserId) continue;
+            if (Directory.EnumerateFileSystemEntries(volume).Any(path => Path.GetFileName(path) != "lost+found")) continue;
+
+            var mounts = plan.Volumes.Where(one => one.Source is { } source && FileStatusStore.Behind(source)?.Location == top.Location);
+            var inside = mounts.Select(one => ownerInImage(one.Target)).FirstOrDefault(id => id > 0);
+            if (inside is { } id && ids.OutsideUser(id) is { } owner) OwnerTransfer.Give(volume, owner, OwnerTransfer.SameGroup);
+        }
+    }
+
     /// <summary>Root in the namespace can use the files of all its users, so it takes none.</summary>
     private static void GiveWithinTeam(string volume, uint uid, Linux.TeamIds ids)
     {

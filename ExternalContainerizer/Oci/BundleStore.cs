@@ -14,6 +14,11 @@ internal static class BundleStore
     private const int NotMounted = 22, Missing = 2;
     private const int TextBytesMax = 4 << 20;
 
+    private static uint? OwnerOf(string root, string path) =>
+        RootPath.Of(root, path, place => new FileInfo(place).LinkTarget, followsLast: true) is { } found
+            ? FileTrees.FileStatusStore.Of(found)?.UserId
+            : null;
+
     private static readonly ImmutableArray<string> Inits = ["docker-init", "tini-static", "catatonit"];
 
     /// <returns>The ID that the container's user has on this machine.</returns>
@@ -42,6 +47,7 @@ internal static class BundleStore
             var outside = OutsideIdOf(user, plan.Ids);
             SandboxAccess.Admit(plan.Directory, outside, ReadersOf(root, plan.Ids));
             VolumeOwnership.Give(plan, outside);
+            if (outside == plan.Ids?.UserId) VolumeOwnership.GiveAsInImage(plan, plan.Ids, path => OwnerOf(root, path));
             var spec = OciSpecRules.Of(plan, new OciSurroundings
             {
                 Image = image,

@@ -190,6 +190,64 @@ public sealed class TeamWallTests
     }
 
     [Fact]
+    public async Task A_sidecar_with_another_user_does_not_take_the_pods_volume()
+    {
+        await Deploy(Container("db", "postgres"));
+        await _cluster.Exec("ada", "paired --container=db", "touch data/table");
+
+        await Deploy($"{Container("side", "alice")}, {Container("db", "postgres")}, {Container("last", "alice")}");
+
+        Assert.Equal("999\n999", await _cluster.Exec("ada", "paired --container=db", "stat -c %u data/ data/table"));
+        await Mesos.Run("service stop paired --destroy_volumes", "ada");
+
+        Task<string> Deploy(string containers) => Mesos.Run(
+            "service run -", "ada", $"{{id: paired, volumes: [{{name: data, persistent: {{size: 16}} }}], containers: [{containers}]}}");
+
+        static string Container(string name, string user) => $$"""
+            {name: {{name}}, user: {{user}}, image: {kind: DOCKER, id: '{{Image}}'}, resources: {cpus: 0.1, mem: 32},
+             lifecycle: {killGracePeriodSeconds: 0}, volumeMounts: [{name: data, mountPath: data}],
+             exec: {command: {shell: exec sleep 100000} } }
+            """;
+    }
+
+    [Fact]
+    public async Task A_new_volume_takes_the_owner_of_the_images_directory()
+    {
+        const string Script = "cd /var/lib/postgresql; mkdir -p 18/data; chown postgres 18/data; "
+            + "su postgres -c 'touch /var/lib/postgresql/18/data/table && echo written'";
+        await _cluster.Idle("ada", "nested-data", $$"""
+            taskKillGracePeriodSeconds: 0, container: {type: MESOS, docker: {image: '{{Image}}'},
+              volumes: [{{Volume}}, {containerPath: /var/lib/postgresql, hostPath: data, mode: RW}]}
+            """);
+
+        Assert.Equal("written", await _cluster.Exec("ada", "nested-data", Script));
+        await Mesos.Run("service stop nested-data --destroy_volumes", "ada");
+    }
+
+    [Fact]
+    public async Task An_images_user_stays_inside_the_walls_whoever_names_it_and_outlasts_a_partial_update()
+    {
+        const string Who = "id -u; wc -l < /proc/self/uid_map", Walled = "999\n3";
+        await Mesos.Run("service run -", "admin", $$"""
+            {id: shop/applied, cpus: 0.1, mem: 32, cmd: exec sleep 100000, taskKillGracePeriodSeconds: 0, {{InImage}} user: postgres,
+             acceptedResourceRoles: ['*']}
+            """);
+        Assert.Equal(Walled, await _cluster.Exec("ada", "applied", Who));
+
+        await Patch("""{"env": {"A": "b"}}""");
+        Assert.Equal(Walled, await _cluster.Exec("ada", "applied", $"test $A = b; {Who}"));
+        await Patch("""{"user": "alice", "env": {"A": "c"}}""");
+        Assert.Equal("alice", await _cluster.Exec("ada", "applied", "test $A = c; id -un"));
+        await Mesos.Run("service stop applied", "ada");
+
+        var execute = $"execute --name=once --docker_image={Image} --user=postgres --command='{Who}'";
+        Assert.Equal(Walled, await Mesos.Run(execute, "ada"));
+        Assert.Equal(Walled, await Mesos.Run(execute + " --role=shop"));
+
+        Task Patch(string body) => _cluster.Patch("v2/apps/shop/applied?force=true", body);
+    }
+
+    [Fact]
     public async Task An_images_other_users_read_the_sandbox_and_a_member_can_name_one()
     {
         const string Files = "files: [{path: conf, content: hello}],";
@@ -199,8 +257,9 @@ public sealed class TeamWallTests
         Assert.Equal("999", await _cluster.Job("ada", "named", "id -u", Named));
         Assert.Equal("999", await _cluster.Job("ada", "named-too", "id -u", InImage + "user: postgres,"));
         await Mesos.Run("service run -", "ada", $$"""
-            {id: named-pod, containers: [{name: db, user: postgres, image: {kind: DOCKER, id: '{{Image}}'}, resources: {cpus: 0.1, mem: 32},
-                                          lifecycle: {killGracePeriodSeconds: 0}, exec: {command: {shell: exec sleep 100000} } }]}
+            {id: named-pod, user: postgres,
+             containers: [{name: db, image: {kind: DOCKER, id: '{{Image}}'}, resources: {cpus: 0.1, mem: 32},
+                           lifecycle: {killGracePeriodSeconds: 0}, exec: {command: {shell: exec sleep 100000} } }]}
             """);
         Assert.Equal("999", await _cluster.Exec("ada", "named-pod", "id -u"));
         await Mesos.Run("service stop named-pod", "ada");

@@ -22,6 +22,7 @@ public sealed class WalledCluster : IAsyncLifetime
     private const string Passwords = "alice:$2b$04$WuuOMsDgKr02CB6dCRrws.G7yKBljjAI4JOswefzBO2Aah9qio/BW";
 
     private readonly Dictionary<string, (TestProgram Program, string Line)> _agents = [];
+    private readonly int _port = FreePorts.Next();
     private string _token = "";
 
     public TestRegistry Registry { get; } = new();
@@ -40,7 +41,8 @@ public sealed class WalledCluster : IAsyncLifetime
 
         await Task.WhenAll(MakeImage(), StartRegistry());
         Directory.CreateDirectory(Shared).UnixFileMode = (UnixFileMode)0b1_111_111_111;
-        _token = (await Mesos.Run($"init {Operator.OnLoopback()} --work_dir=silo")).Split('=')[^1];
+        var ports = $"--port={_port} --silo_port={FreePorts.Next()} --gateway_port={FreePorts.Next()}";
+        _token = (await Mesos.Run($"init --ip=127.0.0.1 {ports} --work_dir=silo")).Split('=')[^1];
         await Mesos.Start("silo --work_dir=silo");
         await Task.WhenAll(AddAgent(A), AddAgent(B), AddTeam("shop", "ada"), AddTeam("ads", "bob"));
     }
@@ -73,6 +75,18 @@ public sealed class WalledCluster : IAsyncLifetime
     {
         await _agents[host].Program.Kill9();
         await StartAgent(host, _agents[host].Line);
+    }
+
+    /// <summary>Sends a partial update as the operator's Marathon client.</summary>
+    public async Task Patch(string path, string body)
+    {
+        const string Script = """
+            cd "$1"/admin/mesos/login
+            login=$(/usr/bin/python3 -c 'import json; print("{principal}:{secret}".format(**json.load(open("credential"))))')
+            curl -sS --fail-with-body --cacert ca.crt -u "$login" -X PATCH --json "$3" "$2"
+            """;
+        await using var shell = TestShell.Start(Script, Mesos.Folder, $"https://127.0.0.1:{_port}/{path}", body);
+        Assert.True(await shell.Exit() == 0, shell.Output);
     }
 
     /// <summary>Starts a service that only waits, on the first agent.</summary>
@@ -138,6 +152,7 @@ public sealed class WalledCluster : IAsyncLifetime
             set -e; cd "$1"
             for applet in $(bin/busybox --list); do [ -e bin/$applet ] || ln -s busybox bin/$applet; done
             echo 'postgres:x:999:999::/tmp:/bin/sh' >> etc/passwd; echo 'postgres:x:999:' >> etc/group
+            mkdir -p var/lib/postgresql; chown 999:999 var/lib/postgresql
             """;
         await using var shell = TestShell.Start(Script, root);
         Assert.True(await shell.Exit() == 0, shell.Output);
