@@ -42,7 +42,10 @@ internal sealed class ContainerRun(ContainerId id, IContainerEvents events) : ID
     {
         lock (_gate)
         {
-            return _isKilled ? "destroy" : Container is null ? "launch" : _isResizing ? "update" : null;
+            if (_isKilled) return "destroy";
+            if (Container is null) return "launch";
+
+            return _isResizing ? "update" : null;
         }
     }
 

@@ -7,7 +7,14 @@ namespace MesosOrleans.AgentHost.Teams;
 /// <param name="Container">Set if a running container has written them.</param>
 /// <param name="Sandbox">Set if they lie in an ended sandbox. With neither, they lie in an idle volume.</param>
 /// <param name="Bytes">How many.</param>
-internal sealed record DiskExcess(string Team, ContainerId? Container, string? Sandbox, long Bytes);
+internal sealed record DiskExcess(string Team, ContainerId? Container, string? Sandbox, long Bytes)
+{
+    /// <summary>The part of an ended sandbox that lay within its task's <c>disk</c>.</summary>
+    public long Asked { get; init; }
+
+    /// <summary>This is the sum of ended sandboxes that are too many to name. They are named once the larger ones have gone.</summary>
+    public bool IsUnlisted { get; init; }
+}
 
 /// <summary>Makes a filling disk cost the team that takes most of it without having asked, before it costs any other.</summary>
 /// <param name="Deleted">Ended sandboxes that go now.</param>
@@ -21,11 +28,11 @@ internal sealed record DiskBlame(IReadOnlyList<string> Deleted, string? Stopped,
     /// <param name="headroom">The bytes that should stay free.</param>
     public static DiskBlame Of(IEnumerable<DiskExcess> excesses, long free, long headroom)
     {
-        var largest = excesses.GroupBy(one => one.Team).MaxBy(team => team.Sum(one => one.Bytes));
+        var largest = excesses.GroupBy(one => one.Team).MaxBy(Unasked);
         var own = largest?.OrderByDescending(one => one.Bytes).ToList() ?? [];
 
         // A team with so little has not filled the disk.
-        var total = own.Sum(one => one.Bytes);
+        var total = Unasked(own);
         if (total < headroom / 2) return new([], null, null, total);
 
         List<string> deleted = [];
@@ -37,12 +44,18 @@ internal sealed record DiskBlame(IReadOnlyList<string> Deleted, string? Stopped,
             free += ended.Bytes;
         }
 
+        free += own.Where(one => one.IsUnlisted).Sum(one => one.Bytes);
+
         // A team that could not even double the free space has not filled the disk.
         var least = Math.Max(free, headroom / 10);
-        var lasting = own.FindAll(one => one.Sandbox is null);
+        var lasting = own.FindAll(one => one is { Sandbox: null, IsUnlisted: false });
         var running = lasting.FindAll(one => one.Container is not null);
         var isStopped = free < headroom / 2 && lasting.Sum(one => one.Bytes) > least;
         var killed = isStopped && running.Sum(one => one.Bytes) > least ? running[0] : null;
         return new(deleted, isStopped ? largest!.Key : null, killed, total);
     }
+
+    /// <summary>Ended tasks may have had the same room one after the other, so only the largest request among them is credited.</summary>
+    private static long Unasked(IEnumerable<DiskExcess> ofTeam) =>
+        ofTeam.Sum(one => one.Bytes) - ofTeam.Select(one => one.Asked).DefaultIfEmpty().Max();
 }

@@ -54,16 +54,15 @@ internal sealed class TeamCgroup : IDisposable
     /// <summary>The limit of the team's quota in megabytes, as the masters have last said.</summary>
     public double? Quota { get; set; }
 
-    public IEnumerable<int> ProcessesOf(ContainerId container) => CgroupStore.ProcessesOf(_layout.Of("memory", container))
-        .Concat(CgroupStore.ProcessesOf(_layout.Of("memory", new(CgroupLayout.RuntimePrefix + container.Value))));
+    /// <summary>The bytes that the team may use here. The kernel weighs a process's score by this when it must kill one.</summary>
+    public long MemoryCeiling => OomScores.CeilingOf(_layout);
+
+    public IEnumerable<int> ProcessesOf(ContainerId container) => PlacesOf(container).SelectMany(CgroupStore.ProcessesOf);
 
     /// <summary>The megabytes that the kernel cannot take back by dropping its cache.</summary>
-    public double MeasureMemory()
-    {
-        var stat = CgroupStore.Read(_layout.RootOf("memory"), "memory.stat");
-        string[] kinds = _layout.Version == CgroupVersion.V1 ? ["total_rss", "total_shmem"] : ["anon", "shmem"];
-        return kinds.Sum(kind => (double)((ControlText.Of(stat, kind) ?? 0) >> 20));
-    }
+    public double MeasureMemory() => MeasureMemoryIn(_layout.RootOf("memory"));
+
+    public double MeasureMemory(ContainerId container) => PlacesOf(container).Sum(MeasureMemoryIn);
 
     /// <summary>Whether too few processes are left for a launch, whose own have ended by now.</summary>
     public bool IsFull() => ControlText.Number(CgroupStore.Read(_layout.RootOf(Processes), "pids.current")) + 8 > (ulong)MaxProcesses;
@@ -93,6 +92,17 @@ internal sealed class TeamCgroup : IDisposable
     }
 
     public void Dispose() => Isolators.Dispose();
+
+    /// <summary>A container has one of these, unless it shares its parent's.</summary>
+    private string[] PlacesOf(ContainerId container) =>
+        [_layout.Of("memory", container), _layout.Of("memory", new(CgroupLayout.RuntimePrefix + container.Value))];
+
+    private double MeasureMemoryIn(string cgroup)
+    {
+        var stat = CgroupStore.Read(cgroup, "memory.stat");
+        string[] kinds = _layout.Version == CgroupVersion.V1 ? ["total_rss", "total_shmem"] : ["anon", "shmem"];
+        return kinds.Sum(kind => (double)((ControlText.Of(stat, kind) ?? 0) >> 20));
+    }
 
     private MembershipIsolator Membership(List<string> hierarchies) =>
         new([.. hierarchies.Select(one => new CgroupMembership(_layout.RootOf(one), _layout.HomeOf(one)))]);

@@ -12,7 +12,31 @@ namespace MesosOrleans.AgentHost.Teams;
 /// <param name="Mark">What a restarted agent must know of it.</param>
 internal sealed record TeamContainer(ContainerId Id, ContainerId? Parent, string Sandbox, Resources Resources, TeamMark Mark)
 {
-    public static TeamContainer Of(ContainerSpec spec, TeamMark mark) => new(spec.Id, spec.Parent, spec.Directory, spec.Resources, mark);
+    private const string EndedFile = "disk-of-ended";
+
+    /// <summary>The <c>disk</c> of a pod's ended containers, whose files stay in its volumes. Null if one had no limit.</summary>
+    public long? BytesOfEnded { get; private init; } = 0;
+
+    public long AllowedBytes => TeamDiskMeter.BytesOf(Resources.Where(entry => !entry.IsVolume)) + (BytesOfEnded ?? 0);
+
+    private string? EndedPath { get; init; }
+
+    public static TeamContainer Of(ContainerSpec spec, TeamMark mark)
+    {
+        var path = mark.RunsGroups && spec.RunDirectory is { } run ? Path.Combine(run, EndedFile) : null;
+        var container = new TeamContainer(spec.Id, spec.Parent, spec.Directory, spec.Resources, mark) { EndedPath = path };
+        if (!File.Exists(path)) return container;
+
+        return container with { BytesOfEnded = long.TryParse(File.ReadAllText(path), out var bytes) ? bytes : null };
+    }
+
+    /// <summary>Returns a pod's executor after the end of one of its containers, and records that for the next agent.</summary>
+    public TeamContainer AfterEndOf(TeamContainer child)
+    {
+        var bytes = child.AllowedBytes > 0 ? BytesOfEnded + child.AllowedBytes : null;
+        if (EndedPath is not null && bytes != BytesOfEnded) TeamDirectory.Save(EndedPath, $"{bytes}");
+        return this with { BytesOfEnded = bytes };
+    }
 
     public ResourceLimits Cap(ResourceLimits limits) => limits.Mem is { } wanted
         ? limits with { Mem = Math.Max(Math.Min(wanted, Mark.MaxMem), ResourceLimits.Request(Resources, "mem")) }

@@ -27,7 +27,7 @@ internal sealed class TeamDirectory
 
     public TeamDirectory(string workDirectory)
     {
-        _folder = Path.Combine(new CheckpointLayout(workDirectory).Meta, "teams");
+        _folder = FolderIn(workDirectory);
         _home = Path.Combine(workDirectory, "home");
         foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + Suffix) : [])
         {
@@ -38,7 +38,9 @@ internal sealed class TeamDirectory
         }
     }
 
-    /// <summary>Writes a file of this folder. On a full disk, the agent goes on with what it has in memory.</summary>
+    public static string FolderIn(string workDirectory) => Path.Combine(new CheckpointLayout(workDirectory).Meta, "teams");
+
+    /// <summary>Writes what the next agent should know. On a full disk, the agent goes on with what it has in memory.</summary>
     public static void Save(string path, string text) =>
         DiskSpace.TryWrite(() => AtomicFile.Write(path, Encoding.UTF8.GetBytes(text), options: AtomicWrite.CreateDirectory));
 

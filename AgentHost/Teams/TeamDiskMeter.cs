@@ -12,7 +12,7 @@ namespace MesosOrleans.AgentHost.Teams;
 /// <param name="BytesPerFile">What each file counts at least. It is 0 unless the inodes are running out.</param>
 internal sealed record DiskState(long Total, long Free, long Headroom, long BytesPerFile)
 {
-    /// <summary>Only then is it worth looking into volumes and open files.</summary>
+    /// <summary>Only then is it worth looking into volumes, and into the open files of a task without a limit.</summary>
     public bool IsGettingFull => Free < 2 * Headroom;
 }
 
@@ -23,8 +23,6 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
         (long)Containerizers.Isolators.DiskUsageStore.Of(directory, (ulong)bytesPerFile);
 
     public static long BytesOf(Resources resources) => (long)(ResourceLimits.Request(resources, "disk") * (1 << 20));
-
-    public static long AllowedBytesOf(TeamContainer container) => BytesOf(container.Resources.Where(entry => !entry.IsVolume));
 
     public DiskState Describe(decimal used)
     {
@@ -67,12 +65,14 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
         static bool IsDeleted(string path) => new FileInfo(path).LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
     }
 
+    private static bool IsLog(string name) =>
+        name.Split('.', 2) is ["stdout" or "stderr", .. var number] && number.All(text => text.All(char.IsAsciiDigit));
+
     private static long LogBytesIn(string sandbox)
     {
         try
         {
-            var logs = Directory.EnumerateFiles(sandbox, "std*")
-                .Where(path => Path.GetFileName(path).Split('.')[0] is "stdout" or "stderr");
+            var logs = Directory.EnumerateFiles(sandbox, "std*").Where(path => IsLog(Path.GetFileName(path)));
             return logs.Sum(path => (long)(FileStatusStore.Of(path)?.AllocatedBytes ?? 0));
         }
         catch (IOException)

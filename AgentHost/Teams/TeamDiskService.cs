@@ -6,16 +6,12 @@ namespace MesosOrleans.AgentHost.Teams;
 
 /// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskBlame"/>.</summary>
 internal sealed partial class TeamDiskService(
-    TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, TeamDiskSettings settings, ContainerRunsService runs,
-    IGarbageCollector collector, TimeProvider time, ILogger<TeamDiskService> log) : BackgroundService
+    TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, EndedSandboxes ended, TeamDiskSettings settings,
+    ContainerRunsService runs, IGarbageCollector collector, TimeProvider time, ILogger<TeamDiskService> log) : BackgroundService
 {
-    private const int LargeSandboxBytes = 1 << 20, MaxSandboxes = 4096;
+    private const int LargeSandboxBytes = 1 << 20;
 
     private readonly Lock _gate = new();
-
-    /// <summary>The large sandboxes of ended containers. An agent that restarts forgets them, and they go by their age.</summary>
-    private List<DiskExcess> _ended = [];
-
     private (long At, decimal Used)? _lastLook;
     private decimal _excused;
 
@@ -61,8 +57,8 @@ internal sealed partial class TeamDiskService(
         var hasLargeOne = TakeEnded(disk);
         if (!measuresRunning && !hasLargeOne) return;
 
-        _ended = [.. _ended.Where(one => Directory.Exists(one.Sandbox)).OrderByDescending(one => one.Bytes).Take(MaxSandboxes)];
-        var blame = DiskBlame.Of([.. MeasureRunning(disk), .. _ended], disk.Free, disk.Headroom);
+        var inUse = teams.Running.Select(one => one.Sandbox).ToHashSet();
+        var blame = DiskBlame.Of([.. MeasureRunning(disk), .. ended.Read(disk, inUse)], disk.Free, disk.Headroom);
         foreach (var sandbox in blame.Deleted) collector.Schedule(sandbox, DateTimeOffset.UnixEpoch);
         volumes.Stopped = blame.Stopped;
         if (blame.Killed is { Container: { } container } killed)
@@ -78,15 +74,14 @@ internal sealed partial class TeamDiskService(
 
     private bool TakeEnded(DiskState disk)
     {
-        var known = _ended.Count;
+        var hasLargeOne = false;
         while (teams.Ended.TryDequeue(out var container))
         {
             volumes.Note(container);
-            if (TeamDiskMeter.Measure(container.Sandbox, disk.BytesPerFile) is >= LargeSandboxBytes and var bytes)
-                _ended.Add(new(container.Mark.Cgroup, Container: null, container.Sandbox, bytes));
+            hasLargeOne |= ended.Add(container, disk) >= LargeSandboxBytes;
         }
 
-        return _ended.Count > known;
+        return hasLargeOne;
     }
 
     private IEnumerable<DiskExcess> MeasureRunning(DiskState disk)
@@ -95,13 +90,12 @@ internal sealed partial class TeamDiskService(
         var overfull = volumes.Measure(disk);
         foreach (var (container, own) in running)
         {
-            var bytes = meter.OwnBytesOf(container, bytesPerFile: 0);
-            var allowed = TeamDiskMeter.AllowedBytesOf(container);
-            if (bytes > allowed && HasLimit(container))
-                runs.Limit(container.Id, $"Disk usage ({bytes / 1024}KB) exceeds quota ({allowed / 1024}KB)");
-
-            if (disk.BytesPerFile > 0) bytes = meter.OwnBytesOf(container, disk.BytesPerFile);
-            if (disk.IsGettingFull) bytes += meter.DeletedBytesOf(teams.ProcessesOf(container));
+            var hasLimit = HasLimit(container);
+            var deleted = hasLimit || disk.IsGettingFull ? meter.DeletedBytesOf(teams.ProcessesOf(container)) : 0;
+            var bytes = meter.OwnBytesOf(container, bytesPerFile: 0) + deleted;
+            var allowed = container.AllowedBytes;
+            if (hasLimit && bytes > allowed) runs.Limit(container.Id, $"Disk usage ({bytes / 1024}KB) exceeds quota ({allowed / 1024}KB)");
+            if (disk.BytesPerFile > 0) bytes = meter.OwnBytesOf(container, disk.BytesPerFile) + deleted;
 
             // A shared volume counts once.
             var ofVolumes = own.Sum(directory => overfull.Remove(directory, out var volume) ? volume.Bytes : 0);
@@ -114,7 +108,8 @@ internal sealed partial class TeamDiskService(
     /// <summary>A pod's executor always has some disk. Its empty volumes are limited only if each container has some too.</summary>
     private bool HasLimit(TeamContainer container)
     {
-        if (!container.Mark.RunsGroups) return TeamDiskMeter.AllowedBytesOf(container) > 0;
+        if (!container.Mark.RunsGroups) return container.AllowedBytes > 0;
+        if (container.BytesOfEnded is null) return false;
 
         var nested = teams.Running.Where(one => one.Parent == container.Id).ToList();
         return nested is [_, ..] && nested.TrueForAll(HasLimit);

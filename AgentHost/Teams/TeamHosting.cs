@@ -1,4 +1,3 @@
-using MesosOrleans.AgentHost.Checkpoints;
 using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Isolators;
 using MesosOrleans.AgentHost.Sandboxes;
@@ -17,7 +16,7 @@ internal static class TeamHosting
         var limitsMemory = IsolatorSet.NamesOf(flags.Get(IsolationFlags.Isolation)).Contains("cgroups/mem");
         if (!flags.Get(IsolationFlags.EnforceLimits) || !limitsMemory || !ContainerizerPlan.Of(flags).HasMesos) return services;
 
-        var ports = new TeamPorts(PortsOf(flags, offered, agentPort), Path.Combine(new CheckpointLayout(workDirectory).Meta, "teams"));
+        var ports = new TeamPorts(PortsOf(flags, offered, agentPort), TeamDirectory.FolderIn(workDirectory));
         var disk = new TeamDiskSettings(
             workDirectory, flags.Get(IsolationFlags.ContainerDiskWatchInterval), flags.Get(SandboxFlags.GcDiskHeadroom), LogBytesOf(flags));
         return services
@@ -26,7 +25,7 @@ internal static class TeamHosting
                 flags.Get(IsolationFlags.MaxTeamProcesses) ?? DefaultProcesses(), given.GetRequiredService<ILogger<TeamLimits>>()))
             .AddSingleton<IContainerAttachment>(given => given.GetRequiredService<TeamLimits>())
             .AddSingleton<TeamVolumes>().AddSingleton<IContainerAttachment>(given => given.GetRequiredService<TeamVolumes>())
-            .AddSingleton(disk).AddSingleton<TeamDiskMeter>().AddSingleton<TeamDiskService>()
+            .AddSingleton(disk).AddSingleton<TeamDiskMeter>().AddSingleton<EndedSandboxes>().AddSingleton<TeamDiskService>()
             .AddHostedService(given => given.GetRequiredService<TeamDiskService>()).AddHostedService<TeamMemoryService>();
     }
 

@@ -65,7 +65,10 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
 
     public async Task Recover(IReadOnlySet<ContainerId> known, CancellationToken cancel)
     {
-        foreach (var gone in _containers.Keys.Except(known)) _containers.TryRemove(gone, out _);
+        foreach (var gone in _containers.Keys.Except(known))
+        {
+            if (_containers.TryRemove(gone, out var ended)) NoteEnd(ended);
+        }
 
         List<TeamCgroup> cgroups;
         lock (_gate) cgroups = [.. isolators.Layout!.TeamsBeside().Select(Open)];
@@ -124,6 +127,22 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         }
     }
 
+    /// <summary>The team's container that is furthest above its request, with its nested ones. Null if none is above.</summary>
+    public ContainerId? FindFurthestAbove(string name)
+    {
+        lock (_gate)
+        {
+            if (_cgroups.GetValueOrDefault(name) is not { } cgroup) return null;
+
+            var members = MembersOf(cgroup).ToList();
+            var used = members.ToLookup(one => one.Parent ?? one.Id, one => cgroup.MeasureMemory(one.Id));
+            var above = members.Where(one => one.Parent is null)
+                .Select(one => (one.Id, Excess: used[one.Id].Sum() - ResourceLimits.Request(one.Resources, "mem")))
+                .Where(one => one.Excess > 0).ToList();
+            return above is [] ? null : above.MaxBy(one => one.Excess).Id;
+        }
+    }
+
     public IEnumerable<int> ProcessesOf(TeamContainer container)
     {
         lock (_gate) return _cgroups[container.Mark.Cgroup].ProcessesOf(container.Id);
@@ -175,7 +194,7 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
             var cgroup = _cgroups[ended.Mark.Cgroup];
             cgroup.Count(container);
             Filter(cgroup);
-            Ended.Enqueue(ended);
+            NoteEnd(ended);
         }
 
         return Task.CompletedTask;
@@ -188,6 +207,13 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
 
     /// <summary>A Unix user may have several roles, each with a quota. All tasks can list the cgroups, so this names neither.</summary>
     private static string NameOf(ContainerSpec spec) => $"{spec.Team!.FirstId}.{TeamUse.KeyOf(spec.Request!.Role)}";
+
+    private void NoteEnd(TeamContainer ended)
+    {
+        Ended.Enqueue(ended);
+        var pod = ended.Parent is { } parent ? _containers.GetValueOrDefault(parent) : null;
+        if (pod is { Mark.RunsGroups: true } && !ended.Resources.IsEmpty) _containers[pod.Id] = pod.AfterEndOf(ended);
+    }
 
     private ContainerSpec Admit(ContainerSpec spec)
     {

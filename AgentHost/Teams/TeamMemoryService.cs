@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Executors;
-using MesosOrleans.Protocol;
 using MesosOrleans.Quota;
 
 namespace MesosOrleans.AgentHost.Teams;
@@ -12,8 +10,8 @@ namespace MesosOrleans.AgentHost.Teams;
 /// the last ceilings stay.
 /// </summary>
 internal sealed partial class TeamMemoryService(
-    TeamLimits teams, AgentService agent, ContainerRunsService runs, ContainerMonitorService monitor, TimeProvider time,
-    ILogger<TeamMemoryService> log) : BackgroundService
+    TeamLimits teams, AgentService agent, ContainerRunsService runs, TimeProvider time, ILogger<TeamMemoryService> log)
+    : BackgroundService
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1), QuietInterval = TimeSpan.FromSeconds(10);
 
@@ -59,19 +57,14 @@ internal sealed partial class TeamMemoryService(
 
     private async Task Shed(TeamShare share)
     {
-        var own = teams.Running.Where(one => one.Mark.Cgroup == share.Cgroup && one.Parent is null).ToDictionary(one => one.Id);
-        var usages = (await monitor.Sample()).Where(usage => own.ContainsKey(usage.Spec.Id));
-        if (usages.MaxBy(ExcessOf) is not { } largest || ExcessOf(largest) <= 0) return;
+        if (teams.FindFurthestAbove(share.Cgroup) is not { } largest) return;
 
-        runs.Limit(largest.Spec.Id, string.Create(
+        runs.Limit(largest, string.Create(
             CultureInfo.InvariantCulture,
             $"Memory limit exceeded: its team uses more than its quota of {share.Limit}MB, and this task is furthest above its mem"));
 
         // The next report must not count it any more.
-        if (runs.Find(largest.Spec.Id) is { } container) await container.Ended.WaitAsync(QuietInterval, time);
-
-        double ExcessOf(ContainerUsage usage) =>
-            ((usage.Statistics.MemAnonBytes ?? 0) >> 20) - ResourceLimits.Request(own[usage.Spec.Id].Resources, "mem");
+        if (runs.Find(largest) is { } container) await container.Ended.WaitAsync(QuietInterval, time);
     }
 
     [LoggerMessage(7861, LogLevel.Debug, "The teams' memory was not reported: {Reason}")]

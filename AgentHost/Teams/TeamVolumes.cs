@@ -13,7 +13,7 @@ namespace MesosOrleans.AgentHost.Teams;
 internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachment
 {
     private readonly VolumeLayout _layout = new(settings.WorkDirectory);
-    private readonly string _file = Path.Combine(new Checkpoints.CheckpointLayout(settings.WorkDirectory).Meta, "teams", "volumes");
+    private readonly string _file = Path.Combine(TeamDirectory.FolderIn(settings.WorkDirectory), "volumes");
     private readonly ConcurrentDictionary<string, (string Team, long Size, long Excess)> _volumes = new();
 
     /// <summary>The team whose tasks must write no more, or null.</summary>

@@ -32,7 +32,8 @@ internal sealed class TeamWalls(string workDirectory, ImmutableArray<string> sha
     }
 
     private static int? OomScoreOf(ContainerSpec spec) => spec.Limits.Mem > ResourceLimits.Request(spec.Resources, "mem")
-        ? CgroupMemory.OomScore((long)CgroupMemory.Limit(spec.Resources.Milli("mem")), Launcher.Native.MachineMemory())
+        ? CgroupMemory.OomScore(
+            (long)CgroupMemory.Limit(spec.Resources.Milli("mem")), spec.TeamCgroup?.MemoryCeiling ?? Launcher.Native.MachineMemory())
         : null;
 
     /// <summary>The link to a read-only volume is a mount, and the volume's own path stays hidden.</summary>

@@ -24,7 +24,7 @@ internal sealed class ContainerCalls(IBackend backend, Settings settings)
         if (Rlimit.CheckCeilings(asked.Rlimits, settings.MaxRlimits, owner.IsRoot ? null : Native.HardLimit) is { } refusal)
             throw new ContainerizerException(refusal);
         if (asked.Limits.MemoryReservation is { } request)
-            asked = asked with { OomScore = CgroupMemory.OomScore(request, Native.MachineMemory()) };
+            asked = asked with { OomScore = CgroupMemory.OomScore(request, (long?)launch.TeamMemBytes ?? Native.MachineMemory()) };
 
         // The operator has chosen the default image, and so lends what it takes to pull it.
         string[] lent = asked.Image.Text == settings.DefaultImage ? [Privileges.AgentLogins] : [];

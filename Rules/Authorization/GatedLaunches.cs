@@ -54,10 +54,10 @@ internal static class GatedLaunches
                 if (LaunchGate.Validate(request, [.. granted, .. grants.AllowedOn(agent, allowance)]) is { } refusal) return refusal;
             }
 
-            var terms = TermsOf(tasks[i], identities, allowances);
-            if (ValidateNeeds(tasks[i], terms, agent, allowance) is { } lack) return lack;
+            if (ExternalVolumes.CsiLaunches.Validate(tasks[i], agent, allowance) is { } lack) return lack;
             if (granted.Count == 0 && identities.IsEmpty) continue;
 
+            var terms = TermsOf(tasks[i], identities, allowances);
             changed ??= tasks.ToArray();
             changed[i] = tasks[i] with { Grant = new([.. granted.Order(StringComparer.Ordinal)]) { Teams = identities, Terms = terms } };
         }
@@ -68,10 +68,6 @@ internal static class GatedLaunches
 
     private static TeamTerms? TermsOf(TaskInfo task, ImmutableArray<TeamIdentity> identities, TeamAllowances? allowances) =>
         identities.IsEmpty ? null : allowances?.Of(task.Role ?? "*");
-
-    private static string? ValidateNeeds(TaskInfo task, TeamTerms? terms, SlaveInfo agent, AgentAllowance? allowance) =>
-        ExternalVolumes.CsiLaunches.Validate(task, agent, allowance)
-        ?? (terms is null ? null : TeamAllowances.Validate(task, task.Role ?? "*", terms));
 
     /// <summary>No privilege changes anything for such a task of a team.</summary>
     private static bool IsBare(TaskInfo task) =>

@@ -16,12 +16,6 @@ internal sealed class TeamAllowances(ImmutableDictionary<string, RoleQuota> quot
 
     public TeamTerms Of(string role) => _byRole.GetOrAdd(role, Derive);
 
-    /// <summary>A task that may burst without a stated limit gets the quota as its limit.</summary>
-    public static string? Validate(TaskInfo task, string role, TeamTerms terms) =>
-        ResourceLimits.Of(task.Limits).Mem is { } limit && double.IsFinite(limit) && limit > terms.RoleMem
-            ? FormattableString.Invariant($"Its limit of mem, {limit}, is above the quota of role '{role}', {terms.RoleMem}: lower it")
-            : null;
-
     private static string RangesOf(IEnumerable<string> ports)
     {
         var parsed = ports.Select(PortRangeText.Parse).OfType<(int First, int Last)>();

@@ -40,7 +40,11 @@ internal sealed class ExternalCalls(ExternalSettings settings)
             if (spec.Team is { IsOfCluster: true }) variables[Fetcher.FetcherProgram.UserId] = $"{owner.UserId}";
         }
 
-        if (spec.TeamCgroup is { } team) launch = launch with { CgroupParent = team.RuntimeParent, MaxProcesses = (uint)team.MaxProcesses };
+        if (spec.TeamCgroup is { } team)
+        {
+            var ceiling = (ulong)team.MemoryCeiling;
+            launch = launch with { CgroupParent = team.RuntimeParent, MaxProcesses = (uint)team.MaxProcesses, TeamMemBytes = ceiling };
+        }
 
         return new ExternalCall
         {

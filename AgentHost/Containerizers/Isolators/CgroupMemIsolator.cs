@@ -124,7 +124,7 @@ internal sealed class CgroupMemIsolator(CgroupLayout layout, OomWatchService wat
         {
             var request = CgroupMemory.Limit(resources.Milli("mem"));
             _wanted = limits.Mem is { } most ? CgroupMemory.BurstLimit(most) : request;
-            _oomScore = _wanted > request ? CgroupMemory.OomScore((long)request, Launcher.Native.MachineMemory()) : null;
+            _oomScore = _wanted > request ? CgroupMemory.OomScore((long)request, OomScores.CeilingOf(Layout)) : null;
             CgroupStore.Write(Cgroup, Text(_memory.SoftLimitFile, request));
             Parent?.Refresh(Cgroup);
         }

@@ -32,7 +32,7 @@ internal sealed record CgroupMemory(CgroupVersion Version)
     public static ulong BurstLimit(double megabytes) => (ulong)Math.Clamp(megabytes * Megabyte, LimitMin, Unlimited);
 
     /// <summary>The <c>oom_score_adj</c> of a container that may burst: the less it requested, the sooner it is killed.</summary>
-    public static int OomScore(long requestBytes, long machineBytes) => (int)Math.Max(0, 1000 - (1000.0 * requestBytes / machineBytes));
+    public static int OomScore(long requestBytes, long ceilingBytes) => (int)Math.Max(0, 1000 - (1000.0 * requestBytes / ceilingBytes));
 
     /// <summary>
     /// The hard limit to set: the first one, and a higher one, at once; a lower one only if it is above what is used, since

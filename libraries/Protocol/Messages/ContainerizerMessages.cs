@@ -75,6 +75,10 @@ public sealed record ContainerizerLaunch
     [Id(88)]
     internal string? CgroupParent { get; init; }
 
+    /// <summary>An extension: the memory limit of <see cref="CgroupParent"/>.</summary>
+    [Id(87)]
+    internal ulong? TeamMemBytes { get; init; }
+
     /// <summary>An extension: the limit of processes for a container that cannot be put into <see cref="CgroupParent"/>.</summary>
     [Id(89)]
     internal uint? MaxProcesses { get; init; }

@@ -95,32 +95,43 @@ public sealed class TeamLimitTests
         await _cluster.Idle("kim", "first", InImage + Burst + "taskKillGracePeriodSeconds: 0");
         await _cluster.Exec("kim", "first", "head -c 60m /dev/zero > /dev/shm/held; head -c 60m /dev/zero > /dev/held");
         var second = await _cluster.TryJob("kim", "second", Take(200), Burst);
-        var above = await _cluster.TryJob("kim", "above", "true", "resourceLimits: {mem: 301},");
+        var above = await _cluster.TryJob("kim", "above", Take(400), "resourceLimits: {mem: 1000},");
 
         Assert.True(second.Errors.Contains("Memory limit exceeded", StringComparison.Ordinal), $"{second}");
-        Assert.Contains("is above the quota of role 'labs', 300", above.Errors, StringComparison.Ordinal);
+        Assert.Contains("Memory limit exceeded (the team's quota is 300MB)", above.Errors, StringComparison.Ordinal);
         Assert.Equal("here", await _cluster.Exec("ada", "calm", "echo here"));
 
         await Eventually.Holds("its use is known", async () => (double)(await Mesos.Json("team show labs", "kim"))["usedMem"]! >= 120);
         await Mesos.Refused("would end some", "quota set labs --limit='mem:100'");
 
-        var holds = Quote(Take(220, "import time; time.sleep(100000)"));
+        var holds = Quote("head -c 220M /dev/zero > /dev/shm/held; exec sleep 100000");
         var far = await Mesos.Try("job run -", "kim", $"{{id: far, cpus: 0.1, mem: 32, {On(B)}, {Burst} cmd: {holds} }}");
         Assert.Contains("Memory limit exceeded", far.Errors, StringComparison.Ordinal);
         Assert.Equal("held", await _cluster.Exec("kim", "first", "ls /dev/shm"));
         await Task.WhenAll(Stop("kim", "first"), Stop("ada", "calm"));
+    }
 
-        static string Take(int megabytes, string then = "print(\"held\")") =>
-            $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); {then}'";
+    [Theory, InlineData("plain", ""), InlineData("imaged", InImage)]
+    public async Task The_kernel_ranks_a_teams_bursts_by_the_scale_of_its_quota(string team, string fields)
+    {
+        await _cluster.AddTeam(team, $"of-{team}");
+        await Mesos.Run($"quota set {team} --limit='mem:256'");
+
+        var score = await _cluster.Job($"of-{team}", "score", "cat /proc/self/oom_score_adj", fields + "resourceLimits: {mem: 100},");
+
+        // The job requests a quarter of the quota.
+        Assert.Equal("750", score);
     }
 
     [Theory]
-    [InlineData("sandbox", "stdlib.tar", "")]
+    [InlineData("sandbox", "stdout.csv", "")]
+    [InlineData("deleted", "/dev/fd/3", "")]
     [InlineData("tmp", "/tmp/big", "")]
     [InlineData("layer", "/big", InImage)]
     public async Task A_task_that_writes_more_than_its_disk_fails_and_its_logs_do_not_count(string name, string file, string fields)
     {
-        var script = $"head -c 8000000 /dev/zero | tr '\\0' x; head -c 6000000 /dev/zero > {file}; exec sleep 100000";
+        var script = "exec 3> gone; rm gone; "
+            + $"head -c 8000000 /dev/zero | tr '\\0' x; head -c 6000000 /dev/zero > {file}; exec sleep 100000";
 
         var answer = await _cluster.TryJob("bob", name, script, fields + "disk: 4,");
 
@@ -146,13 +157,31 @@ public sealed class TeamLimitTests
     }
 
     [Fact]
+    public async Task A_pod_keeps_the_disk_of_its_init_container()
+    {
+        const string Common = "volumeMounts: [{name: v, mountPath: v}]";
+        await Mesos.Run("service run - --no-wait", "bob", $$"""
+            {id: fetched, volumes: [{name: v}],
+             containers: [{name: get, lifecycle: {role: init}, resources: {cpus: 0.1, mem: 64, disk: 30}, {{Common}},
+                           exec: {command: {shell: head -c 25M /dev/zero > v/model} } },
+                          {name: main, resources: {cpus: 0.1, mem: 64, disk: 4}, {{Common}},
+                           exec: {command: {shell: 'head -c 25M /dev/zero > v/more; exec sleep 100000'} } }]}
+            """);
+
+        // The executor has 10 MB of its own.
+        await Eventually.Holds("the pod has failed", async () =>
+            (await Mesos.Run("service status fetched --json", "bob")).Contains("exceeds quota (45056KB)", StringComparison.Ordinal));
+        await Stop("bob", "fetched");
+    }
+
+    [Fact]
     public async Task A_full_disk_costs_the_team_that_has_filled_it()
     {
         const string C = "127.0.0.4";
         using var disk = new SmallDisk($"{Mesos.Folder}/{C}", megabytes: 200, inodes: 5000);
         await _cluster.AddAgent(C, "--disk_watch_interval=100ms");
         await Mesos.Run("job run -", "ada", $"{{id: result, cpus: 0.1, mem: 32, {On(C)}, cmd: echo precious}}");
-        await Mesos.Run("service run -", "ada", $"{{id: neighbour, cpus: 0.1, mem: 32, {On(C)}, cmd: exec sleep 100000}}");
+        await Mesos.Run("service run -", "ada", $"{{id: neighbour, cpus: 0.1, mem: 256, {On(C)}, cmd: exec sleep 100000}}");
         var tasks = await Mesos.Tasks("neighbour", "ada");
 
         const string Fill = "exec 3> scratch; rm scratch; cat /dev/zero >&3; exec sleep 100000";
@@ -163,6 +192,20 @@ public sealed class TeamLimitTests
         Assert.Equal("precious", await Mesos.Run("logs result", "ada"));
         Assert.Equal("1000000", await _cluster.Exec("ada", "neighbour", "head -c 1000000 /dev/zero > new; wc -c < new"));
         Assert.Equal(tasks, await Mesos.Tasks("neighbour", "ada"));
+
+        await Mesos.Run("job run -", "bob", $"{{id: left, cpus: 0.1, mem: 512, {On(C)}, cmd: head -c 110M /dev/zero > big}}");
+        await _cluster.RestartAgent(C);
+        await _cluster.Exec("ada", "neighbour", $"head -c {MegabytesToFill()}M /dev/zero > new");
+        await Eventually.Holds("the next agent deletes the result of bob", () => Task.FromResult(MegabytesToFill() > 90));
+        Assert.Equal(tasks, await Mesos.Tasks("neighbour", "ada"));
+        await _cluster.Exec("ada", "neighbour", "rm new");
+
+        var ballast = $"{Mesos.Folder}/{C}/ballast";
+        await File.WriteAllBytesAsync(ballast, new byte[(MegabytesToFill() - 20) << 20]);
+        await Mesos.Run("job run -", "bob", $"{{id: crumbs, array: 1-22, mem: 32, {On(C)}, cmd: head -c 1000000 /dev/zero > crumb}}");
+        await Eventually.Holds("small sandboxes of bob go", () => Task.FromResult(MegabytesToFill() >= 7));
+        Assert.Equal("precious", await Mesos.Run("logs result", "ada"));
+        File.Delete(ballast);
 
         await Mesos.Run("service run - --no-wait", "bob", $$"""
             {id: hoard, cpus: 0.1, mem: 512, {{On(C)}},
@@ -178,7 +221,12 @@ public sealed class TeamLimitTests
         await Mesos.Run("service stop hoard --destroy_volumes", "bob");
         await Stop("ada", "neighbour");
         await _cluster.StopAgent(C);
+
+        // This leaves a little less than the headroom.
+        long MegabytesToFill() => (new DriveInfo($"{Mesos.Folder}/{C}").AvailableFreeSpace >> 20) - 12;
     }
+
+    private static string Take(int megabytes) => $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); print(\"held\")'";
 
     private Task<string> Stop(string user, string service) => Mesos.Run($"service stop {service}", user);
 }

@@ -44,6 +44,29 @@ public sealed class DiskBlameTests
         Assert.Equal(("ads", null, 905L), (blame.Stopped, blame.Killed, blame.Excused));
     }
 
+    [Fact]
+    public void A_result_within_its_disk_is_not_blamed_but_many_such_results_are()
+    {
+        DiskExcess Result(string name) => Of("shop", name, 400, isRunning: false) with { Asked = 400 };
+        var writer = Of("ads", "writer", 300, isRunning: true);
+
+        var alone = DiskBlame.Of([Result("first"), writer], free: 0, Headroom);
+        var repeated = DiskBlame.Of([Result("first"), Result("second"), writer], free: 0, Headroom);
+
+        Assert.Equal(("", "writer"), (string.Join(' ', alone.Deleted), alone.Killed?.Container?.Value));
+        Assert.Equal(("first", null), (string.Join(' ', repeated.Deleted), repeated.Killed));
+    }
+
+    [Fact]
+    public void Sandboxes_that_are_too_many_to_name_count_and_end_no_task()
+    {
+        var many = new DiskExcess("ads", null, null, 900) { IsUnlisted = true };
+
+        var blame = DiskBlame.Of([many, Of("ads", "one", 1, isRunning: false), Of("ads", "server", 60, isRunning: true)], 0, Headroom);
+
+        Assert.Equal(("one", null, 961L), (Assert.Single(blame.Deleted), blame.Stopped, blame.Excused));
+    }
+
     private static DiskExcess Of(string team, string name, long bytes, bool isRunning) =>
         isRunning ? new(team, new(name), null, bytes) : new(team, null, name, bytes);
 }
