@@ -66,6 +66,9 @@ public sealed class HttpFileServer : IDisposable
                 head.AppendLine(line);
             }
 
+            // A client may end between its connection and its request.
+            if (head.Length == 0) return;
+
             Requests.Enqueue(head.ToString());
             var path = head.ToString().Split(' ')[1];
             var (answer, thenSilent) = _answers.GetValueOrDefault(path, ("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), false));

@@ -87,6 +87,9 @@ public sealed class Window : IAsyncDisposable
         await IsNoWiderThanItsWindow();
         await Button("Light colours").ClickAsync();
         await Page.SetViewportSizeAsync(size.Width, size.Height);
+
+        // The silo opens the menu a moment later, and that moves whatever a test is about to click.
+        await Sees(Page.Locator(".mud-drawer-open-responsive-md-left"));
     }
 
     public async Task IsNoWiderThanItsWindow()
