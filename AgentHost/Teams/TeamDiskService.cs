@@ -12,6 +12,7 @@ internal sealed partial class TeamDiskService(
     private const int LargeSandboxBytes = 1 << 20;
 
     private readonly Lock _gate = new();
+    private readonly DiskPressure _pressure = new();
     private (long At, decimal Used)? _lastLook;
     private decimal _excused;
 
@@ -23,8 +24,9 @@ internal sealed partial class TeamDiskService(
             var used = DiskUsageStore.Used(settings.WorkDirectory);
             var isDue = _lastLook is not var (at, usedThen)
                 || time.GetElapsedTime(at) >= settings.Interval || Math.Abs(used - usedThen) > (1 - usedThen) / 10;
+            var teamsWrite = teams.Running.Any() || !teams.Ended.IsEmpty;
             if (isDue || !teams.Ended.IsEmpty) Look(used, measuresRunning: isDue);
-            return Math.Max(0, used - _excused);
+            return _pressure.Note(Math.Max(0, used - _excused), teamsWrite, time.GetElapsedTime(0));
         }
     }
 

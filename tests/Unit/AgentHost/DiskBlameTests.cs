@@ -67,6 +67,18 @@ public sealed class DiskBlameTests
         Assert.Equal(("one", null, 961L), (Assert.Single(blame.Deleted), blame.Stopped, blame.Excused));
     }
 
+    [Theory]
+    [InlineData(true, 1, 0.2)]
+    [InlineData(true, 31, 1.0)]
+    [InlineData(false, 1, 1.0)]
+    public void While_teams_write_a_full_disk_shortens_no_sandboxs_life_until_it_has_lasted(bool teamsWrite, int seconds, double counted)
+    {
+        var pressure = new DiskPressure();
+        pressure.Note(0.2m, teamsWrite, TimeSpan.Zero);
+
+        Assert.Equal((decimal)counted, pressure.Note(1, teamsWrite: false, TimeSpan.FromSeconds(seconds)));
+    }
+
     private static DiskExcess Of(string team, string name, long bytes, bool isRunning) =>
         isRunning ? new(team, new(name), null, bytes) : new(team, null, name, bytes);
 }
