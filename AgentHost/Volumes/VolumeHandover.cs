@@ -27,6 +27,7 @@ internal sealed class VolumeHandover(string workDirectory)
         var keptRange = isOfGroup ? user.Team?.FirstId : ownRange;
         var takenRange = formerRange == keptRange ? null : formerRange;
         var takesOthers = takesRoots || takenRange is not null;
+        if (takenRange is not null && takenRange == user.Team?.FirstId) await Task.Run(() => OwnerNotes.Take(volume, user.Team));
         if (takesOthers || !user.MayKeep(volume))
         {
             // A walk of a large volume takes minutes.
@@ -37,6 +38,7 @@ internal sealed class VolumeHandover(string workDirectory)
         if (takesRoots) _usedByRoot.Remove(volume);
         if (takenRange is not null) _usedByTeam.Remove(volume);
         if (ownRange is { } first && first != formerRange) _usedByTeam.Set(volume, first);
+        if (ownRange is not null && OwnerNotes.AreIn(volume)) await Task.Run(() => OwnerNotes.Apply(volume, user.Team!));
 
         void Transfer() => OwnerTransfer.Give(volume, user.UserId, user.GroupId, takesRoots, takenRange);
     }
