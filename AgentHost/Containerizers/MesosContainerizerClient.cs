@@ -19,9 +19,10 @@ namespace MesosOrleans.AgentHost.Containerizers;
 /// <param name="time">For statistics.</param>
 /// <param name="slice">Takes the commands that outlive the agent.</param>
 /// <param name="walls">Says what a team's command may see.</param>
+/// <param name="spawners">Start the launchers of teams.</param>
 internal sealed class MesosContainerizerClient(
     SpareLaunchersService launcher, IsolatorSet isolators, IFetcher fetcher, ContainerMonitorService monitor, TimeProvider time,
-    SystemdSlice? slice = null, Teams.TeamWalls? walls = null) : IContainerizer
+    SystemdSlice? slice = null, Teams.TeamWalls? walls = null, Teams.TeamSpawners? spawners = null) : IContainerizer
 {
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
@@ -36,6 +37,7 @@ internal sealed class MesosContainerizerClient(
             await Fetch(spec, account, cancel);
             if (account is not null) VolumeReach.Demand(spec.PersistentVolumes, account);
             var launch = LaunchOf(spec, account, isolations) with { Walls = walls?.Of(spec, account) };
+            if (launch.Walls is not null) launch = launch with { Route = spawners?.RouteOf(account!.Team!.FirstId, spec.Id) };
             if (spec.Logs is { } logs) launch = WithRotation(launch, logs.For(spec.Environment), spec.RunsGroups);
             if (spec.Checkpoint && slice is not null) launch = launch with { Isolation = slice.AddTo(launch.Isolation) };
             task = launcher.Launch(launch);

@@ -8,7 +8,8 @@ namespace MesosOrleans.AgentHost.Exec;
 
 /// <summary>Reaches into running containers, for exec sessions and health checks.</summary>
 internal sealed class ExecLauncher(
-    TaskLauncherClient launcher, ExternalExec? external = null, Networks.NetworkTable? networks = null, Teams.TeamDirectory? teams = null)
+    TaskLauncherClient launcher, ExternalExec? external = null, Networks.NetworkTable? networks = null, Teams.TeamDirectory? teams = null,
+    Teams.TeamSpawners? spawners = null)
 {
     public async Task<bool> CanEnter(IContainer container, CancellationToken cancel) =>
         container is not ExternalContainer || await external!.IsSupported(cancel);
@@ -18,9 +19,13 @@ internal sealed class ExecLauncher(
         container is ExternalContainer && await external!.IsUnreachable(container.Id, cancel);
 
     /// <summary>Without a container, the command runs on the host as the task's user.</summary>
-    public Task<ExecProcess> Start(IContainer? container, ExecSpec spec) => ExecProcess.Start(
-        launcher, container is ExternalContainer ? external!.LaunchOf(container.Id, spec) : LaunchOf(container as MesosContainer, spec),
-        spec.Terminal);
+    public Task<ExecProcess> Start(IContainer? container, ExecSpec spec)
+    {
+        var launch = container is ExternalContainer ? external!.LaunchOf(container.Id, spec) : LaunchOf(container as MesosContainer, spec);
+        var team = teams?.Find(spec.User ?? spec.SessionUsers?.OfTask);
+        var route = spawners?.RouteOf(team?.FirstId, container?.Id, joins: container is not null);
+        return ExecProcess.Start(launcher, launch with { Route = route }, spec.Terminal);
+    }
 
     public async Task<TaskNetwork> FindNetwork(IContainer? container, CancellationToken cancel) =>
         container is not null && networks?.Find(container.Id) is { } own ? own.ForChecks()

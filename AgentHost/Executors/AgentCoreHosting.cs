@@ -59,6 +59,9 @@ internal static class AgentCoreHosting
                 flags.Get(AgentFlags.SecretsDir), $"{new CheckpointLayout(workDirectory).Meta}/secrets_path",
                 given.GetRequiredService<FailureInstruments>()))
             .AddSingleton(_ => new Teams.TeamDirectory(workDirectory))
+            .AddSingleton(given => new Teams.TeamSpawners(
+                workDirectory, given.GetRequiredService<Containerizers.Mesos.TaskLauncherClient>(),
+                given.GetRequiredService<ILogger<Teams.TeamSpawners>>()))
             .AddSingleton(given => new Teams.TeamWalls(
                 workDirectory, flags.Get(AgentFlags.SharedPaths) ?? [], given.GetRequiredService<Teams.TeamDirectory>()))
             .AddSingleton<SecretFiles>().AddSingleton<Tasks.TaskPreparer>()

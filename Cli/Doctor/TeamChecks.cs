@@ -23,6 +23,12 @@ internal static class TeamChecks
             ? new Finding(Check, Verdict.Warning, $"a team's images cannot run under OCI: {obstacle}",
                 "use Linux 5.19 with user namespaces, and a work directory on ext4, XFS or Btrfs")
             : new Finding(Check, Verdict.Good, "a team's images can run in its user namespace");
+
+        if (!Landlock.CanScopeSockets)
+        {
+            yield return new(
+                Check, Verdict.Warning, "teams can reach each other's abstract Unix sockets", "use Linux 6.12 with Landlock enabled");
+        }
     }
 
     private static string? FindObstacle(string workDirectory)

@@ -58,6 +58,12 @@ internal sealed class OciExec(Settings settings, string containerId) : IExecTarg
         PseudoTerminal.Resize(terminal, rows, columns);
     }
 
+    /// <summary>The runtime sends the terminal's name with it.</summary>
+    private static int TerminalFrom(Socket connection) =>
+        Linux.UnixSocket.ReceiveDescriptors((int)connection.Handle, stackalloc byte[256]) is [var terminal]
+            ? terminal
+            : throw new IOException("no terminal has arrived from the runtime");
+
     // The runtime detaches, so the command becomes a child of this process. Without a terminal it inherits our streams.
     private (int Pid, int Terminal) Start(ExecRequest request)
     {
@@ -87,7 +93,7 @@ internal sealed class OciExec(Settings settings, string containerId) : IExecTarg
                 throw new ContainerizerException($"cannot start {request.Words[0]}");
             using var connection = listener?.Accept();
             var pid = int.Parse(File.ReadAllText(folder + "/pid"), CultureInfo.InvariantCulture);
-            return (pid, connection is null ? -1 : Descriptors.Receive((int)connection.Handle));
+            return (pid, connection is null ? -1 : TerminalFrom(connection));
         }
         finally
         {

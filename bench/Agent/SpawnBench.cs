@@ -75,7 +75,7 @@ internal static class SpawnBench
         var (ours, theirs) = LauncherNative.SocketPair();
         try
         {
-            var pid = LauncherProcess.Start(argv, Environment, "/", theirs);
+            var pid = LauncherProcess.Start(argv, Environment, "/", theirs).Pid;
             return ProcessSpawner.WaitFor(pid) == 0 ? Task.CompletedTask : throw new InvalidOperationException($"{argv[0]} failed");
         }
         finally

@@ -67,17 +67,6 @@ internal static unsafe partial class Descriptors
         return Native.poll(&poll, 1, 0) > 0;
     }
 
-    /// <summary>Takes a descriptor that has arrived on a Unix socket (SCM_RIGHTS). The layouts are those of 64-bit Linux.</summary>
-    public static int Receive(int socket)
-    {
-        const int textBytes = 256, controlWords = 3, closeOnExec = 0x40000000;
-        var text = stackalloc byte[textBytes];
-        var vector = stackalloc nint[] { (nint)text, textBytes };
-        var control = stackalloc nint[controlWords] { 0, 0, -1 };
-        var header = stackalloc nint[] { 0, 0, (nint)vector, 1, (nint)control, controlWords * sizeof(nint), 0 };
-        return Checked(recvmsg(socket, header, closeOnExec) < 0 ? -1 : *(int*)(control + 2), "no descriptor arrived");
-    }
-
     [LibraryImport("libc", SetLastError = true)]
     public static partial int fchown(int fd, uint user, uint group);
 
@@ -86,7 +75,4 @@ internal static unsafe partial class Descriptors
 
     [LibraryImport("libc")]
     private static partial int fchmod(int fd, int mode);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial nint recvmsg(int socket, nint* header, int flags);
 }

@@ -9,6 +9,8 @@ internal static unsafe class Program
 
     private static int Main(string[] args)
     {
+        if (args is [SpawnHeader.Mode]) return new Spawner().Run();
+
         args = [.. args, .. HiddenArguments.Decode(Command.ReadEnvironment())];
 
         // The inner process of a command with namespaces gets the same arguments as the launcher that starts it.

@@ -16,6 +16,9 @@ internal sealed record ExternalCall
     /// <summary>Who the sandbox is given to before each call; null if it stays the agent's.</summary>
     public UserAccount? Owner { get; init; }
 
+    /// <summary>Null if the agent starts the program itself.</summary>
+    public SpawnRoute? Route { get; init; }
+
     /// <summary>All variables.</summary>
     public required ImmutableSortedDictionary<string, string> Environment { get; init; }
 

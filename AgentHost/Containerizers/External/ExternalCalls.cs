@@ -7,7 +7,9 @@ namespace MesosOrleans.AgentHost.Containerizers.External;
 
 /// <summary>The seven calls (rule 18.2), with their input, place and variables (rules 18.7, 18.8).</summary>
 /// <param name="settings">What they have in common.</param>
-internal sealed class ExternalCalls(ExternalSettings settings)
+/// <param name="spawners">Start the launches of teams.</param>
+/// <param name="plan">Says whether a container descends from its launch, as under OCI.</param>
+internal sealed class ExternalCalls(ExternalSettings settings, Teams.TeamSpawners? spawners = null, ContainerizerPlan? plan = null)
 {
     /// <param name="own">Names the call, as there is no container.</param>
     public ExternalCall Recover(string own) => new() { Command = ContainerizerCommand.Recover, Environment = Variables(ContainerizerCommand.Recover, own), Limit = settings.Timeout };
@@ -52,6 +54,7 @@ internal sealed class ExternalCalls(ExternalSettings settings)
             Input = HostFrame.Of(ContainerizerLaunchCodec.Instance, launch),
             Directory = spec.Directory,
             Owner = owner,
+            Route = plan is { HasUserNamespaces: true } ? spawners?.RouteOf(owner?.Team?.FirstId, spec.Id) : null,
             Environment = variables.ToImmutable(),
         };
     }

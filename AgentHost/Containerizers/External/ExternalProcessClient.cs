@@ -18,15 +18,18 @@ internal sealed class ExternalProcessClient : IDisposable
 
     private readonly SafePipeHandle _outputEnd;
 
-    private ExternalProcessClient(int pid, SafePipeHandle input, SafePipeHandle output)
+    private ExternalProcessClient(SpawnedProcess process, SafePipeHandle input, SafePipeHandle output)
     {
-        (Pid, _outputEnd) = (pid, output);
+        (Pid, Ended, _outputEnd) = (process.Pid, process.Ended, output);
         Input = new AnonymousPipeClientStream(PipeDirection.Out, input);
         Output = new AnonymousPipeClientStream(PipeDirection.In, output);
     }
 
     /// <summary>Also its session's and its group's.</summary>
     public int Pid { get; }
+
+    /// <summary>Null for a child of the agent.</summary>
+    public Task<int?>? Ended { get; }
 
     /// <summary>Its standard input.</summary>
     public Stream Input { get; }
@@ -57,15 +60,16 @@ internal sealed class ExternalProcessClient : IDisposable
             int[] descriptors = [(int)inputRead.DangerousGetHandle(), (int)output, (int)errorsFile.DangerousGetHandle()];
             if (call.Command == ContainerizerCommand.Launch) descriptors = [.. descriptors, (int)outputWrite.DangerousGetHandle()];
             var options = new SpawnOptions { Descriptors = descriptors, Directory = directory };
-            int pid;
+            SpawnedProcess process;
             // What cannot be started so, the shell tries too, and tells why not.
-            if (PlainCommand.Words(command) is not { } words || ProcessSpawner.Start(words[0], words, environment, options, out pid) != 0)
+            if (PlainCommand.Words(command) is not { } words
+                || SpawnedProcess.Start(call.Route, words[0], words, environment, options, out process) != 0)
             {
-                var errno = ProcessSpawner.Start("/bin/sh", ["sh", "-c", command], environment, options, out pid);
+                var errno = SpawnedProcess.Start(call.Route, "/bin/sh", ["sh", "-c", command], environment, options, out process);
                 if (errno != 0) throw new LaunchFailedException($"cannot start /bin/sh in {directory}", errno);
             }
 
-            return new ExternalProcessClient(pid, inputWrite, outputRead);
+            return new ExternalProcessClient(process, inputWrite, outputRead);
         }
         catch
         {

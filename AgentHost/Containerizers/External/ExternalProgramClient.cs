@@ -101,7 +101,7 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
     {
         using var over = new CancellationTokenSource();
         var output = new CallOutput();
-        var ended = children.Ended(process.Pid);
+        var ended = process.Ended ?? AwaitChild();
         var fed = Feed(process.Input, call.Input, over.Token);
         var hasResult = call.Command.HasResult();
         var read = hasResult ? Read(process.Output, output, over.Token) : runs is not null ? ReadReport() : Task.CompletedTask;
@@ -115,6 +115,8 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
         var held = hasResult && givenUp is null && await IsHeld(process, output) && call.Command != ContainerizerCommand.Launch;
         if (held || givenUp is not null) await MarkedProcessStore.End(mark => mark == call.Mark, TimeSpan.Zero, time);
         return new CallEnding { Status = givenUp is null ? status : null, GivenUp = givenUp, Output = output.Bytes, IsHeld = held };
+
+        async Task<int?> AwaitChild() => await children.Ended(process.Pid);
 
         async Task ReadReport()
         {
@@ -144,7 +146,7 @@ internal sealed partial class ExternalProgramClient(ExternalSettings settings, C
     }
 
     /// <returns>Why it is to be ended; null when it has ended.</returns>
-    private async Task<string?> AwaitEnd(Task<int> ended, Task read, CallOutput output, ExternalCall call, CancellationToken cancel)
+    private async Task<string?> AwaitEnd(Task ended, Task read, CallOutput output, ExternalCall call, CancellationToken cancel)
     {
         using var limit = new CancellationTokenSource(call.Limit ?? Timeout.InfiniteTimeSpan, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancel);

@@ -59,6 +59,9 @@ internal sealed record LaunchSpec
     /// <summary>Null for a command that is no team's.</summary>
     public LaunchWalls? Walls { get; init; }
 
+    /// <summary>Null if the agent starts the launcher itself.</summary>
+    public SpawnRoute? Route { get; init; }
+
     /// <summary>Whether its launcher is to offer itself for another command afterwards.</summary>
     public bool GoesOn { get; init; }
 

@@ -15,11 +15,14 @@ internal sealed class LaunchedTask : IDisposable
     /// <param name="control">The line to it.</param>
     /// <param name="statusFile">Where it leaves how the command ended; null if it ends with the agent.</param>
     /// <param name="idle">Takes the launcher over if that would go on with another command.</param>
-    internal LaunchedTask(int launcherPid, LauncherControlClient control, string? statusFile, Action<IdleLauncher>? idle = null)
+    /// <param name="launcherEnded">Set if a spawner, and not this process, is its parent.</param>
+    internal LaunchedTask(
+        int launcherPid, LauncherControlClient control, string? statusFile, Action<IdleLauncher>? idle = null,
+        Task<int?>? launcherEnded = null)
     {
         LauncherPid = launcherPid;
         _control = control;
-        Exited = Follow(statusFile, idle);
+        Exited = Follow(statusFile, idle, launcherEnded);
     }
 
     public int LauncherPid { get; }
@@ -52,7 +55,7 @@ internal sealed class LaunchedTask : IDisposable
         }
     }
 
-    private async Task<TaskExit> Follow(string? statusFile, Action<IdleLauncher>? idle)
+    private async Task<TaskExit> Follow(string? statusFile, Action<IdleLauncher>? idle, Task<int?>? launcherEnded)
     {
         TaskExit? exit = null;
         await foreach (var report in _control.Reports())
@@ -67,7 +70,7 @@ internal sealed class LaunchedTask : IDisposable
         }
 
         _control.Dispose();
-        var status = LauncherPid == 0 ? null : ProcessSpawner.WaitFor(LauncherPid);
+        var status = await (launcherEnded ?? Task.FromResult(LauncherPid == 0 ? null : ProcessSpawner.WaitFor(LauncherPid)));
         if (exit is null && statusFile is not null && LauncherStatusStore.Read(statusFile) is { } left) exit = Take(left);
         return exit ?? CleanUpAfterLauncher(status);
     }

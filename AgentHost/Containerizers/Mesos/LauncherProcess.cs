@@ -9,9 +9,9 @@ internal static class LauncherProcess
     public const int ControlFd = 3;
 
     /// <exception cref="LaunchFailedException">The launcher or the working directory cannot be used.</exception>
-    public static int Start(
+    public static SpawnedProcess Start(
         IReadOnlyList<string> argv, IReadOnlyDictionary<string, string> environment, string workingDirectory, int control,
-        IReadOnlyList<int>? streams = null)
+        IReadOnlyList<int>? streams = null, SpawnRoute? route = null)
     {
         var shown = CountShown(argv);
         string[] variables =
@@ -25,8 +25,8 @@ internal static class LauncherProcess
         // The signals that the launcher reads from a descriptor are blocked from the start, so that no thread of its runtime takes them.
         ReadOnlySpan<int> blocked = [Native.SigChld, Native.SigTerm];
         var options = new SpawnOptions { Descriptors = descriptors, Directory = workingDirectory, BlockedSignals = blocked };
-        var errno = ProcessSpawner.Start(argv[0], [.. argv.Take(shown)], variables, options, out var pid);
-        return errno == 0 ? pid : throw new LaunchFailedException($"cannot start {argv[0]} in {workingDirectory}", errno);
+        var errno = SpawnedProcess.Start(route, argv[0], [.. argv.Take(shown)], variables, options, out var process);
+        return errno == 0 ? process : throw new LaunchFailedException($"cannot start {argv[0]} in {workingDirectory}", errno);
     }
 
     /// <summary>The launcher's options stay in its command line. The command, which follows them, is hidden from other users.</summary>

@@ -50,8 +50,8 @@ internal sealed partial class TaskLauncherClient
         try
         {
             string[] argv = [.. Prlimit.BeforeLauncher(spec.Rlimits), .. _launcher, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)];
-            var pid = LauncherProcess.Start(argv, spec.Environment, spec.WorkingDirectory, theirs, spec.Exec?.Streams);
-            return new LaunchedTask(pid, LauncherControlClient.Of(ours), spec.RunDirectory?.Status, idle);
+            var process = LauncherProcess.Start(argv, spec.Environment, spec.WorkingDirectory, theirs, spec.Exec?.Streams, spec.Route);
+            return new LaunchedTask(process.Pid, LauncherControlClient.Of(ours), spec.RunDirectory?.Status, idle, process.Ended);
         }
         catch
         {

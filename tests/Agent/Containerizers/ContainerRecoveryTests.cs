@@ -91,7 +91,7 @@ public sealed class ContainerRecoveryTests
         var (ours, theirs) = LauncherNative.SocketPair();
         var spec = sandbox.Spec("echo started") with { RunDirectory = new RunDirectory(sandbox.Path), RecoveryTimeout = TimeSpan.FromMinutes(10) };
         string[] argv = [.. sandbox.Launcher.Program, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)];
-        var pid = LauncherProcess.Start(argv, spec.Environment, sandbox.Path, theirs);
+        var pid = LauncherProcess.Start(argv, spec.Environment, sandbox.Path, theirs).Pid;
         Native.close(theirs);
         using (var control = LauncherControlClient.Of(ours))
         {

@@ -49,7 +49,7 @@ public sealed class LauncherStartTests : IDisposable
         using var control = LauncherControlClient.Of(ours);
         sayBefore(control);
         var spec = _sandbox.Spec(script) with { RunDirectory = new RunDirectory(_sandbox.Path), RecoveryTimeout = TimeSpan.FromMilliseconds(50), Grace = TimeSpan.FromMinutes(10) };
-        var pid = LauncherProcess.Start([.. _sandbox.Launcher.Program, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)], spec.Environment, _sandbox.Path, theirs);
+        var pid = LauncherProcess.Start([.. _sandbox.Launcher.Program, .. LaunchArguments.Of(spec, LauncherProcess.ControlFd)], spec.Environment, _sandbox.Path, theirs).Pid;
         Native.close(theirs);
         Assert.Equal(0, ProcessSpawner.WaitFor(pid));
         return LauncherStatusStore.Read(spec.RunDirectory.Status);

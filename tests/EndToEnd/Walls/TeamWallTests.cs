@@ -10,6 +10,21 @@ public sealed class TeamWallTests
 {
     private const string Volume = "{containerPath: data, mode: RW, persistent: {size: 256}}";
 
+    private const string Serve = """
+        python -c 'import socket, sys
+        server = socket.socket(socket.AF_UNIX); server.bind("\0" + sys.argv[1]); server.listen()
+        while True: server.accept()[0].send(b"abstract-" + sys.argv[2].encode())' $SHARED $OF &
+        """;
+
+    private const string Ask = """
+        python -c 'import socket, sys
+        client = socket.socket(socket.AF_UNIX); client.connect("\0" + sys.argv[1]); print(client.recv(99).decode())' $SHARED
+        """;
+
+    /// <summary>An image has no Python, so it gets the machine's.</summary>
+    private const string Python = "python() { if [ -d /host/usr ]; then ln -sf usr/lib usr/lib64 /host/; chroot /host python3 \"$@\"; "
+        + "else /usr/bin/python3 \"$@\"; fi; }; ";
+
     /// <summary>What a task has, how it makes it, and how to find it. The word ends in <c>-of-shop</c> only when it runs.</summary>
     private static readonly (string Thing, string Make, string Find)[] Things =
     [
@@ -21,6 +36,7 @@ public sealed class TeamWallTests
         ("lock", "echo lock-$OF > /run/lock/mark", "cat /run/lock/mark"),
         ("home", "echo home-$OF > $HOME/own", "cat $(getent passwd $(id -u) | cut -d: -f6)/own"),
         ("ipc", "ipcmk -M 54321 -p 666", "grep -q 54321 /proc/sysvipc/shm && echo ipc-$OF"),
+        ("abstract", Serve, Ask),
         ("sandbox", "chmod 755 .; echo sandbox-$OF > mark; pwd -P > $SHARED/sandbox", "cat $(cat $SHARED/sandbox)/mark"),
         ("volume", "chmod 755 data/; echo volume-$OF > data/mark; (cd data; pwd -P) > $SHARED/volume", "cat $(cat $SHARED/volume)/mark"),
     ];
@@ -35,7 +51,7 @@ public sealed class TeamWallTests
 
     private Operator Mesos => _cluster.Mesos;
 
-    private string Prelude => $"OF=of; OF=$OF-shop; SHARED={_cluster.Shared}; ";
+    private string Prelude => $"OF=of; OF=$OF-shop; SHARED={_cluster.Shared}; {Python}";
 
     [Fact]
     public async Task No_kind_of_another_teams_task_finds_what_the_own_session_finds()
@@ -53,9 +69,18 @@ public sealed class TeamWallTests
         Assert.Equal($"team-shop\n{all}", await _cluster.Exec("ada", "owner", "set +e; id -un; " + look));
 
         look += "; echo looked";
-        var mounted = $"container: {{type: MESOS, volumes: [{{containerPath: {_cluster.Shared}, hostPath: {_cluster.Shared}, mode: RO}}]";
-        Assert.Equal("looked", await _cluster.Job("bob", "plain", look));
-        Assert.Equal("looked", await _cluster.Job("bob", "imaged", look, $"{mounted}, docker: {{image: '{Image}'}} }},"));
+        var mounted = $"container: {{type: MESOS, volumes: [{{containerPath: {_cluster.Shared}, hostPath: {_cluster.Shared}, mode: RO}}, "
+            + $"{{containerPath: /host/usr, hostPath: /usr, mode: RO}}], docker: {{image: '{Image}'}} }}, taskKillGracePeriodSeconds: 0,";
+
+        // A team shares its abstract sockets, as it shares its ports.
+        foreach (var (user, found) in new[] { ("bob", "looked"), ("ada", "abstract-of-shop\nlooked") })
+        {
+            await _cluster.Idle(user, "entered", mounted);
+            var (plain, imaged) = (_cluster.Job(user, "plain", look), _cluster.Job(user, "imaged", look, mounted));
+            Assert.Equal([found, found, found], await Task.WhenAll(plain, imaged, _cluster.Exec(user, "entered", "set +e; " + look)));
+            await Mesos.Run("service stop entered", user);
+        }
+
         await Mesos.Run("service run -", "bob", $$"""
             {id: spies, scheduling: {placement: {constraints: [{fieldName: hostname, operator: IS, value: '{{A}}'}]} },
              containers: [{name: spy, resources: {cpus: 0.1, mem: 64},
@@ -127,10 +152,15 @@ public sealed class TeamWallTests
         Assert.Equal("kept\nalice\nalice", await _cluster.Exec("bob", "notes", Read));
 
         await Deploy("root", $"docker: {{image: '{Image}'}},");
-        await _cluster.Exec("bob", "notes", "chown 0 data/; chown -R 999:999 data/sub");
+        await _cluster.Exec("bob", "notes", "chown 0 data/; chown -R 999:999 data/sub; touch data/sub/roots");
         await Deploy("plain", "");
 
         Assert.Equal("kept\nteam-ads\nteam-ads", await _cluster.Exec("bob", "notes", Read));
+
+        await _cluster.Exec("bob", "notes", "touch data/sub/new data/top");
+        await Deploy("root", $"docker: {{image: '{Image}'}},");
+        var owners = await _cluster.Exec("bob", "notes", "cd data; stat -c '%n %u' top sub sub/note sub/new sub/roots");
+        Assert.Equal("top 0\nsub 999\nsub/note 999\nsub/new 999\nsub/roots 0", owners);
         await Mesos.Run("service stop notes --destroy_volumes", "bob");
 
         Task<string> Deploy(string version, string image) => Mesos.Run("service run -", "bob", $$"""
