@@ -59,9 +59,17 @@ internal static class TeamCommands
             $"Team:      {team.Name}",
             $"Unix user: {team.UnixUser}, with the IDs from {team.FirstId}",
             $"Members:   {ListOf(team.Members.Concat(team.Groups.Select(group => $"the group {group}")))}",
-            $"Rights:    {ListOf(team.DescribeRights())}",
+            RightsOf(team),
             $"Memory:    {team.UsedMem:0} MB in use",
         ];
+        var children = team.Children.Select(role => Describe(role, ["", $"Role:      {role.Name}", RightsOf(role)]));
+        return Describe(team, lines) + string.Concat(children);
+    }
+
+    private static string RightsOf(TeamAnswer team) => $"Rights:    {ListOf(team.DescribeRights())}";
+
+    private static string Describe(TeamAnswer team, string[] lines)
+    {
         var text = string.Concat(lines.Select(line => TerminalText.Escape(line) + "\n"));
         if (!team.ResourceNames().Any()) return text;
 

@@ -121,21 +121,29 @@ internal sealed class TeamRoutes(
         var queue = await request.Service<Registrar.RegistryRecordsClient>().Read((QueueGrant.Kind.Name, null));
         var ofQueue = request.Service<Registrar.RecordCodec>().GetAll(queue, QueueGrant.Kind);
         var usage = await grains.InternalAllocator().ReadUsage();
-        return [.. teams.OrderBy(team => team.Name, StringComparer.Ordinal).Select(AnswerOf)];
+        var granted = grants.OfPorts.Select(grant => grant.Role).Concat(grants.OfPrivileges.Select(grant => grant.Role));
+        var roles = granted.Union(ofQueue.Keys).Union(usage.Roles.Keys).Order(StringComparer.Ordinal).ToList();
+        return [.. teams.OrderBy(team => team.Name, StringComparer.Ordinal).Select(WithChildren)];
 
-        TeamAnswer AnswerOf(StoredTeam team)
+        TeamAnswer WithChildren(StoredTeam team)
         {
-            var used = usage.Roles.GetValueOrDefault(team.Name);
-            var published = grants.OfPorts.Where(grant => grant.Role == team.Name).ToList();
+            var children = roles.Where(role => role.StartsWith(team.Name + "/", StringComparison.Ordinal));
+            return AnswerOf(team, team.Name) with { Children = [.. children.Select(role => AnswerOf(team, role))] };
+        }
+
+        TeamAnswer AnswerOf(StoredTeam team, string role)
+        {
+            var used = usage.Roles.GetValueOrDefault(role);
+            var published = grants.OfPorts.Where(grant => grant.Role == role).ToList();
             var groups = (view.State.SignOn?.Groups ?? []).Where(group => team.Includes(group.Roles, group.UnixUsers));
-            return new(team.Name, team.UnixUser, view.Teams[team.UnixUser].FirstId)
+            return new(role, team.UnixUser, view.Teams[team.UnixUser].FirstId)
             {
                 Members = [.. view.Users.Where(user => team.Includes(user.Roles, user.UnixUsers)).Select(user => user.Name)],
                 Groups = [.. groups.Select(group => group.Name)],
-                Privileges = [.. grants.OfPrivileges.Where(grant => grant.Role == team.Name).SelectMany(grant => grant.Privileges)],
+                Privileges = [.. grants.OfPrivileges.Where(grant => grant.Role == role).SelectMany(grant => grant.Privileges)],
                 Ports = [.. published.SelectMany(grant => grant.Ports)],
                 Hosts = [.. published.SelectMany(grant => grant.Hosts)],
-                MaxPriority = ofQueue.GetValueOrDefault(team.Name)?.MaxPriority ?? 0,
+                MaxPriority = ofQueue.GetValueOrDefault(role)?.MaxPriority ?? 0,
                 Guarantees = used?.Quota.Guarantees.ToDictionary() ?? [],
                 Limits = used?.Quota.Limits.ToDictionary() ?? [],
                 Consumed = used?.Consumed ?? [],
