@@ -35,6 +35,8 @@ internal sealed class VolumeHandover(string workDirectory)
             else Transfer();
         }
 
+        // The former team's users may have been admitted.
+        if (takenRange is not null && takenRange != user.Team?.FirstId) AccessControlList.Clear(volume);
         if (takesRoots) _usedByRoot.Remove(volume);
         if (takenRange is not null) _usedByTeam.Remove(volume);
         if (ownRange is { } first && first != formerRange) _usedByTeam.Set(volume, first);

@@ -74,6 +74,29 @@ internal static class VolumeOwnership
         }
     }
 
+    /// <summary>
+    /// Lets the image's other users read a volume of its root, as the workers of a web server must. The top stays closed to the rest
+    /// of the machine. A mode that the container sets afterwards stands, because the list stays with it.
+    /// </summary>
+    public static void AdmitReaders(ContainerPlan plan, Linux.TeamIds ids, uint[] readers)
+    {
+        const UnixFileMode OfOthers = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+        foreach (var volume in readers is [] ? [] : plan.OwnedVolumes)
+        {
+            if (FileStatusStore.Behind(volume) is not { } top || top.UserId != ids.UserId) continue;
+            if ((top.Mode & (OfOthers | UnixFileMode.GroupWrite)) != 0 || AccessControlList.IsOn(volume)) continue;
+
+            try
+            {
+                AccessControlList.Admit(volume, readers[0], AccessControlList.Read, readers);
+            }
+            catch (IOException)
+            {
+                // An external volume's file system may have no such lists. Its root can still open it.
+            }
+        }
+    }
+
     /// <summary>Root in the namespace can use the files of all its users, so it takes none.</summary>
     private static void GiveWithinTeam(string volume, uint uid, Linux.TeamIds ids)
     {

@@ -45,9 +45,15 @@ internal static class BundleStore
                 plan = plan with { Hostname = File.ReadAllText(network + "/hostname").TrimEnd() };
             var (user, home) = AccountText.Find(plan.User ?? image.User, TextOf(root, "etc/passwd"), TextOf(root, "etc/group"));
             var outside = OutsideIdOf(user, plan.Ids);
-            SandboxAccess.Admit(plan.Directory, outside, ReadersOf(root, plan.Ids));
+            var readers = ReadersOf(root, plan.Ids);
+            SandboxAccess.Admit(plan.Directory, outside, readers);
             VolumeOwnership.Give(plan, outside);
-            if (outside == plan.Ids?.UserId) VolumeOwnership.GiveAsInImage(plan, plan.Ids, path => OwnerOf(root, path));
+            if (outside == plan.Ids?.UserId)
+            {
+                VolumeOwnership.GiveAsInImage(plan, plan.Ids, path => OwnerOf(root, path));
+                VolumeOwnership.AdmitReaders(plan, plan.Ids, readers);
+            }
+
             var spec = OciSpecRules.Of(plan, new OciSurroundings
             {
                 Image = image,

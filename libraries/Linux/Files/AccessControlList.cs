@@ -34,6 +34,8 @@ internal static partial class AccessControlList
             throw new IOException(Marshal.GetLastPInvokeErrorMessage());
     }
 
+    public static bool IsOn(string directory) => getxattr(directory, "system.posix_acl_access", [], 0) > 0;
+
     /// <summary>Removes a directory's own list and the one that its new files inherit. It need not have either.</summary>
     public static void Clear(string directory)
     {
@@ -43,6 +45,9 @@ internal static partial class AccessControlList
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int removexattr(string path, string name);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint getxattr(string path, string name, Span<byte> value, nint size);
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int setxattr(string path, string name, byte[] value, nuint size, int flags);

@@ -255,6 +255,18 @@ public sealed class TeamWallTests
     }
 
     [Fact]
+    public async Task An_images_other_users_read_a_volume_of_its_root_which_stays_closed_to_the_machine()
+    {
+        var fields = $"taskKillGracePeriodSeconds: 0, container: {{type: MESOS, docker: {{image: '{Image}'}}, volumes: [{Volume}]}}";
+        await _cluster.Idle("ada", "pages", fields);
+
+        var said = await _cluster.Exec("ada", "pages", "echo hello > data/index; su postgres -c 'cat data/index'; stat -c %a data/");
+
+        Assert.Equal("hello\n750", said);
+        await Mesos.Run("service stop pages --destroy_volumes", "ada");
+    }
+
+    [Fact]
     public async Task An_images_user_stays_inside_the_walls_whoever_names_it_and_outlasts_a_partial_update()
     {
         const string Who = "id -u; wc -l < /proc/self/uid_map", Walled = "999\n3";
@@ -347,13 +359,14 @@ public sealed class TeamWallTests
         await Mesos.Run("team add lab --limit='cpus:2;mem:512'");
         await Mesos.Run("user add fay --team=lab");
         await Mesos.Run("publish allow lab --ports=5432");
+        await Mesos.Run("quota set lab/test --limit='mem:128'");
         await File.WriteAllTextAsync($"{_cluster.Shared}/input", "fetched\n");
 
         Assert.Equal("daemon", await Mesos.Run("execute --name=who --command='id -un'", "eve"));
         var fetch = $"{InImage} fetch: [{{uri: '{_cluster.Shared}/input'}}],";
         Assert.Equal("fetched", await _cluster.Job("ada", "fetcher", "cat input", fetch));
         var shown = await Mesos.Run("team show lab", "eve");
-        Assert.Matches("(?s)Unix user: daemon.*Members: +eve, fay\nRights: +ports 5432\n.*mem +- +512", shown);
+        Assert.Matches("(?s)Unix user: daemon.*Members: +eve, fay\nRights: +ports 5432\n.*mem +- +512.*Role: +lab/test\n.*mem +- +128", shown);
         Assert.Equal(["lab"], (await Mesos.Json("team list", "eve")).AsArray().Select(team => (string?)team!["name"]));
         await Mesos.Refused("does not exist", "team show shop", "eve");
         await Mesos.Refused("first remove or update eve, fay", "team remove lab");
