@@ -9,7 +9,7 @@ namespace MesosOrleans.AgentHost.Exec;
 /// <summary>Reaches into running containers, for exec sessions and health checks.</summary>
 internal sealed class ExecLauncher(
     TaskLauncherClient launcher, ExternalExec? external = null, Networks.NetworkTable? networks = null, Teams.TeamDirectory? teams = null,
-    Teams.TeamSpawners? spawners = null)
+    Teams.TeamSpawners? spawners = null, Teams.TeamLimits? limits = null)
 {
     public async Task<bool> CanEnter(IContainer container, CancellationToken cancel) =>
         container is not ExternalContainer || await external!.IsSupported(cancel);
@@ -19,13 +19,23 @@ internal sealed class ExecLauncher(
         container is ExternalContainer && await external!.IsUnreachable(container.Id, cancel);
 
     /// <summary>Without a container, the command runs on the host as the task's user.</summary>
-    public Task<ExecProcess> Start(IContainer? container, ExecSpec spec)
+    public async Task<ExecProcess> Start(IContainer? container, ExecSpec spec)
     {
         var launch = container is ExternalContainer ? external!.LaunchOf(container.Id, spec) : LaunchOf(container as MesosContainer, spec);
         var team = teams?.Find(spec.User ?? spec.SessionUsers?.OfTask);
         var route = spawners?.RouteOf(team?.FirstId, container?.Id, joins: container is not null);
-        return ExecProcess.Start(launcher, launch with { Route = route }, spec.Terminal);
+        try
+        {
+            return await ExecProcess.Start(launcher, launch with { Route = route }, spec.Terminal);
+        }
+        catch (LaunchFailedException e) when (LackOf(container) is [_, ..] lack)
+        {
+            throw new IOException(e.Message + lack, e);
+        }
     }
+
+    /// <summary>What to add to the failure of a command in the container. It is empty unless the team has no processes left.</summary>
+    public string LackOf(IContainer? container) => container is not null && limits?.FindLack(container.Id) is { } lack ? $"; {lack}" : "";
 
     public async Task<TaskNetwork> FindNetwork(IContainer? container, CancellationToken cancel) =>
         container is not null && networks?.Find(container.Id) is { } own ? own.ForChecks()

@@ -171,7 +171,9 @@ internal sealed class HealthCheckService(ExecLauncher launcher, TimeProvider tim
         byte[] tail = [];
         var exit = await process.CopyOutput(Keep, cancel);
         return exit.ExitCode == 0 ? new(null, 0)
-            : new(exit.Message, exit.ExitCode, Output: tail is [] ? null : System.Text.Encoding.UTF8.GetString(tail).Trim());
+            : new(
+                exit.Message + launcher.LackOf(container), exit.ExitCode,
+                Output: tail is [] ? null : System.Text.Encoding.UTF8.GetString(tail).Trim());
 
         Task Keep(Operators.ProcessDataType stream, ReadOnlyMemory<byte> bytes)
         {

@@ -68,15 +68,15 @@ public sealed class DiskBlameTests
     }
 
     [Theory]
-    [InlineData(true, 1, 0.2)]
-    [InlineData(true, 31, 1.0)]
-    [InlineData(false, 1, 1.0)]
-    public void While_teams_write_a_full_disk_shortens_no_sandboxs_life_until_it_has_lasted(bool teamsWrite, int seconds, double counted)
+    [InlineData(true, 1, 20)]
+    [InlineData(true, 31, 100)]
+    [InlineData(false, 1, 100)]
+    public void While_teams_write_a_full_disk_shortens_no_sandboxs_life_until_it_has_lasted(bool teamsWrite, int seconds, int percent)
     {
         var pressure = new DiskPressure();
         pressure.Note(0.2m, teamsWrite, TimeSpan.Zero);
 
-        Assert.Equal((decimal)counted, pressure.Note(1, teamsWrite: false, TimeSpan.FromSeconds(seconds)));
+        Assert.Equal(percent / 100m, pressure.Note(1, teamsWrite: false, TimeSpan.FromSeconds(seconds)));
     }
 
     private static DiskExcess Of(string team, string name, long bytes, bool isRunning) =>

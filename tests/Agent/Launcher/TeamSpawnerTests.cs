@@ -1,0 +1,87 @@
+using MesosOrleans.AgentHost.Containerizers;
+using MesosOrleans.AgentHost.Containerizers.Mesos;
+using MesosOrleans.AgentHost.Teams;
+using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
+using Xunit;
+
+namespace MesosOrleans.Tests.Agent.Launcher;
+
+/// <summary>Landlock lets a process look only at the namespaces of its own domain, and that shows where it runs.</summary>
+public sealed class TeamSpawnerTests : IDisposable
+{
+    private readonly LauncherSandbox _sandbox = new();
+    private readonly List<TeamSpawner> _clients = [];
+
+    public TeamSpawnerTests() =>
+        Assert.SkipUnless(Environment.IsPrivilegedProcess && Landlock.CanScopeSockets, "a spawner needs root and Linux 6.12");
+
+    public void Dispose()
+    {
+        _clients.ForEach(client => client.Dispose());
+        _sandbox.Dispose();
+    }
+
+    [Fact]
+    public async Task The_domain_outlasts_the_agent_and_the_spawner_ends_with_its_last_task()
+    {
+        using var task = Launch(Route("shop", "server"), "exec sleep 100000");
+        var (server, spawner) = (await task.Started, SpawnerOf(task));
+        _clients[0].Dispose();
+        _clients.Clear();
+
+        Assert.True(await Reaches(Route("shop", "server", joins: true), server));
+        Assert.False(await Reaches(Route("shop", "server", joins: true), Environment.ProcessId));
+        Assert.False(await Reaches(Route("ads", "other"), server));
+
+        task.Kill(TimeSpan.Zero);
+        Assert.Equal(0, await Task.Run(() => ProcessSpawner.WaitFor(spawner)));
+    }
+
+    [Fact]
+    public async Task A_task_outlives_its_killed_spawner_and_can_still_be_entered()
+    {
+        using var task = Launch(Route("shop", "server"), "exec sleep 100000");
+        var (server, spawner) = (await task.Started, SpawnerOf(task));
+
+        Assert.Equal(0, LauncherSandbox.Signal(spawner, Native.SigKill));
+        await LauncherSandbox.Gone(spawner);
+
+        Assert.True(await Reaches(Route("shop", "server", joins: true), server));
+        Assert.False(await Reaches(Route("shop", "later"), server));
+        task.Kill(TimeSpan.FromMinutes(1));
+        Assert.Equal(Native.SigTerm, (await task.Exited).Signal);
+    }
+
+    [Fact]
+    public async Task Large_orders_arrive_whole_and_a_missing_directory_is_named()
+    {
+        var route = Route("shop", "large");
+        var variables = Enumerable.Range(0, 10).ToDictionary(number => $"V{number}", _ => new string('é', 50_000));
+
+        using var task = _sandbox.Launcher.Launch(_sandbox.Spec("printf %s \"$V9\"") with { Route = route, Environment = variables });
+        await task.Exited;
+
+        Assert.Equal(variables["V9"], _sandbox.Stdout);
+        var missing = _sandbox.Spec("true") with { Route = route, WorkingDirectory = _sandbox.File("missing") };
+        var failure = Assert.Throws<LaunchFailedException>(() => _sandbox.Launcher.Launch(missing));
+        Assert.Contains("missing: No such file", failure.Message, StringComparison.Ordinal);
+    }
+
+    private static int SpawnerOf(LaunchedTask task) => ProcessStatStore.Read(task.LauncherPid)!.Parent;
+
+    /// <summary>Each has a client of its own, as a new agent would.</summary>
+    private SpawnRoute Route(string team, string container, bool joins = false)
+    {
+        _clients.Add(new(_sandbox.File("spawners"), team, _sandbox.Launcher.Program));
+        return new(_clients[^1], new(container), joins);
+    }
+
+    private LaunchedTask Launch(SpawnRoute route, string script) => _sandbox.Launcher.Launch(_sandbox.Spec(script) with { Route = route });
+
+    private async Task<bool> Reaches(SpawnRoute route, int pid)
+    {
+        using var probe = Launch(route, $"readlink /proc/{pid}/ns/pid");
+        return (await probe.Exited).ExitCode == 0;
+    }
+}
