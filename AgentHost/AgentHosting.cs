@@ -246,6 +246,8 @@ internal static class AgentHosting
             Ip = advertised.Address.ToString(),
             Resources = ResourcesOf(flags, workDirectory, gpus),
             AssignsGpus = gpus is { Offered.IsEmpty: false },
+            LacksUserNamespaces = flags.Folder is not null && Environment.IsPrivilegedProcess
+                && ContainerizerPlan.Of(flags).HasUserNamespaces && Linux.UserNamespaceProbe.FindObstacle(workDirectory) is not null,
             Domain = OwnDomain.Of(flags),
             Attributes = FormerName.AddTo(flags.Get(AgentFlags.Attributes) ?? Attributes.Empty, flags.Folder),
             Checkpoint = flags.Get(AgentFlags.Checkpoint),

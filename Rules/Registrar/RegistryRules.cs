@@ -91,6 +91,7 @@ internal static class RegistryRules
         if (registry.Find(slave)?.Info is { } stored && (stored.Resources != info.Resources || !stored.Attributes.Equals(info.Attributes)
             || (stored.Domain, stored.IsRemote) != (info.Domain, info.IsRemote)
             || (stored.AssignsGpus, stored.NeedsGpuCapability) != (info.AssignsGpus, info.NeedsGpuCapability)
+            || stored.LacksUserNamespaces != info.LacksUserNamespaces
             || stored.LibprocessAddress != info.LibprocessAddress || stored.MesosVersion != info.MesosVersion
             || HasNewIdentity(stored, info)))
             return new RegistryVerdict.Mutated(slave);

@@ -229,6 +229,7 @@ internal sealed partial class SlaveMachine(SlaveInfo info, Guid activation, Func
                 Attributes = Info.Attributes,
                 Domain = Info.Domain,
                 IsRemote = Info.IsRemote,
+                LacksUserNamespaces = Info.LacksUserNamespaces,
                 Unavailability = Unavailability,
                 ExecutorIds = Work.Executors.Of(framework),
                 SlaveEpoch = Epoch,

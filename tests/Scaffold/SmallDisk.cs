@@ -7,10 +7,10 @@ public sealed class SmallDisk : IDisposable
 {
     private readonly string _path;
 
-    public SmallDisk(string path, int megabytes = 4, int inodes = 500)
+    public SmallDisk(string path, int megabytes = 4, int inodes = 500, string type = "tmpfs")
     {
         _path = Directory.CreateDirectory(path).FullName;
-        Run("mount", "-t", "tmpfs", "-o", $"size={megabytes}m,nr_inodes={inodes},mode=755", "tmpfs", _path);
+        Run("mount", "-t", type, "-o", $"size={megabytes}m,nr_inodes={inodes},mode=755", "tmpfs", _path);
     }
 
     /// <summary>Uses up all blocks, or all inodes, with files in a directory on this disk.</summary>

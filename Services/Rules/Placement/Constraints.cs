@@ -11,6 +11,9 @@ internal sealed record AgentPlace(string Host, Attributes Attributes)
     /// <summary>Set for an agent that work may be placed on.</summary>
     public AddressOwners Owners { get; init; } = AddressOwners.None;
 
+    /// <summary>Known only for an agent that work may be placed on.</summary>
+    public bool LacksUserNamespaces { get; init; }
+
     /// <summary>False if the agent has only ever had its present name, and no other machine has had that.</summary>
     public bool MayHaveOtherNames => Owners.OwnerOf(Host) is not null || Attributes.Find(AgentAttributes.FormerHostname) is not null
         || Attributes.Find(AgentAttributes.FormerAddresses) is not null;
@@ -19,9 +22,11 @@ internal sealed record AgentPlace(string Host, Attributes Attributes)
 
     public static AgentPlace Among(AddressOwners owners, SlaveInfo agent) => Of(agent) with { Owners = owners };
 
-    public static AgentPlace Of(SlaveInfo agent) => new(agent.Hostname, With(agent.Attributes, agent.Domain, agent.IsRemote));
+    public static AgentPlace Of(SlaveInfo agent) =>
+        new(agent.Hostname, With(agent.Attributes, agent.Domain, agent.IsRemote)) { LacksUserNamespaces = agent.LacksUserNamespaces };
 
-    public static AgentPlace Of(Offer offer) => new(offer.Hostname, With(offer.Attributes, offer.Domain, offer.IsRemote));
+    public static AgentPlace Of(Offer offer) =>
+        new(offer.Hostname, With(offer.Attributes, offer.Domain, offer.IsRemote)) { LacksUserNamespaces = offer.LacksUserNamespaces };
 
     /// <summary>As in Marathon, only work with a constraint on <c>@region</c> leaves the masters' region.</summary>
     public bool IsTooFarFor(TaskTemplate task) =>

@@ -89,7 +89,7 @@ internal static class FitRule
     public static Misfit? CheckHome(VolumeHome? home, string agentId) =>
         home is null || home.AgentId == agentId ? null : new Misfit.NotHome(home);
 
-    /// <summary>The part of step one that constraints and regions decide.</summary>
+    /// <summary>The part of step one that constraints, regions and the kernel decide.</summary>
     public static IEnumerable<Misfit> CheckPlace(TaskTemplate task, AgentPlace place, Peers peers)
     {
         foreach (var constraint in task.Constraints)
@@ -104,6 +104,11 @@ internal static class FitRule
         {
             yield return new Misfit.OtherRegion();
         }
+
+        if (place.LacksUserNamespaces && MayNeedUserNamespace(task))
+        {
+            yield return new Misfit.NoUserNamespace();
+        }
     }
 
     /// <summary>The part of step three that takes four comparisons. It rules most offers out before the dearer checks run.</summary>
@@ -117,6 +122,13 @@ internal static class FitRule
                 yield return new Misfit.TooLittle(name, amount, held);
             }
         }
+    }
+
+    /// <summary>The scheduler does not know which users are a team's, so every one but root counts.</summary>
+    private static bool MayNeedUserNamespace(TaskTemplate task)
+    {
+        var containers = task.Pod?.Containers.Select(container => container.Task) ?? [task];
+        return containers.Any(one => TaskBuilder.ImageOf(one) is not null && (one.User ?? task.User) is not (null or UnnamedUsers.Root));
     }
 
     private static Misfit? CheckPorts(TaskTemplate task, Resources resources)

@@ -31,6 +31,12 @@ internal abstract record Misfit(OfferMismatch Mismatch)
             MisfitText.Is("constraint", "@region", "in another region, which only work with a constraint on @region may use");
     }
 
+    public sealed record NoUserNamespace() : Misfit(OfferMismatch.UnfulfilledConstraint)
+    {
+        public override MisfitText Describe() =>
+            MisfitText.Has("resource", "namespace", "no user namespace for a team's image (run 'mesos doctor' there)");
+    }
+
     /// <summary>A service that runs on every agent needs no copy there.</summary>
     public sealed record HasCopy() : Misfit(OfferMismatch.UnfulfilledConstraint)
     {

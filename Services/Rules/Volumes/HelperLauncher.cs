@@ -49,7 +49,7 @@ internal sealed class HelperLauncher(
     /// <summary>No wait helps then, because the operation can take no other agent.</summary>
     private static bool RulesOutNamedAgent(VolumeOperation operation, Misfit misfit) =>
         operation is { Request.AgentId: not null, Target: null }
-        && misfit is Misfit.BrokenConstraint or Misfit.OtherRegion or Misfit.RunByMesos;
+        && misfit is Misfit.BrokenConstraint or Misfit.OtherRegion or Misfit.RunByMesos or Misfit.NoUserNamespace;
 
     private static bool IsPlaceFor(HelperSide side, VolumeOperation operation, CopyState? copy, OfferPool pool) => side switch
     {

@@ -48,6 +48,10 @@ public sealed record Offer
     [Id(110)]
     internal bool IsRemote { get; init; }
 
+    /// <inheritdoc cref="SlaveInfo.LacksUserNamespaces"/>
+    [Id(111)]
+    internal bool LacksUserNamespaces { get; init; }
+
     /// <summary>The slave's session that it belongs to; an accept carries it back. Ours, not of Mesos.</summary>
     [Id(100)]
     public Sessions.Epoch SlaveEpoch { get; init; }

@@ -47,6 +47,10 @@ public sealed record SlaveInfo
     [Id(112)]
     internal bool IsRemote { get; init; }
 
+    /// <summary>The agent would run a team's images in a user namespace, and its kernel or file system cannot.</summary>
+    [Id(113)]
+    internal bool LacksUserNamespaces { get; init; }
+
     /// <summary>As whom its agent was authenticated when it was admitted: nobody else may come back as this slave. Written by the registrar alone; null without authentication.</summary>
     [Id(100)]
     public string? Principal { get; init; }

@@ -330,6 +330,22 @@ public sealed class TeamWallTests
     }
 
     [Fact]
+    public async Task An_agent_whose_file_system_cannot_map_owners_gets_no_image_of_a_team()
+    {
+        const string D = "127.0.0.5";
+        using var images = new SmallDisk($"{Mesos.Folder}/{D}/containerizer", type: "ramfs");
+        await _cluster.AddAgent(D);
+
+        await Mesos.Run("service run - --no-wait", "ada", $"{{id: picky, cpus: 0.1, mem: 32, {On(D)}, {InImage} cmd: exec sleep 100000}}");
+        await Mesos.Run("job run -", "ada", $"{{id: modest, cpus: 0.1, mem: 32, {On(D)}, cmd: 'true'}}");
+
+        Assert.Contains("1 agent has no user namespace", await Mesos.Run("describe picky", "ada"), StringComparison.Ordinal);
+        Assert.Null((await Mesos.Json("service status picky", "ada"))["lastTaskFailure"]);
+        await Mesos.Run("service stop picky", "ada");
+        await _cluster.StopAgent(D);
+    }
+
+    [Fact]
     public async Task A_private_image_needs_the_teams_login_or_a_grant_of_the_agents()
     {
         await _cluster.Registry.Push("private", """ "User":"alice","Cmd":["id","-u"] """);
