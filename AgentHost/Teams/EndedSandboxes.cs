@@ -10,6 +10,8 @@ namespace MesosOrleans.AgentHost.Teams;
 /// </summary>
 internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider time)
 {
+    public const int LargeBytes = 1 << 20;
+
     private const int MaxListed = 2048;
 
     /// <summary>Only the machine's root can write this namespace.</summary>
@@ -23,23 +25,30 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
     private readonly Dictionary<string, long> _unlisted = [];
     private long? _surveyedAt;
 
+    private static ReadOnlySpan<byte> DeletedNote => "\nmesos: this sandbox's files were deleted, because the agent's disk was full\n"u8;
+
     /// <summary>Returns the bytes in the container's sandbox.</summary>
-    public long Add(TeamContainer container, DiskState disk)
+    public long Add(TeamContainer container, DiskState disk) =>
+        Record(container.Mark.Cgroup, container.Sandbox, container.AllowedBytes, disk);
+
+    /// <summary>Deletes all of a large sandbox but its logs, which tell its owner why. Returns false if that frees too little.</summary>
+    public bool TryLeaveLogs(string sandbox, DiskState disk)
     {
-        var bytes = TeamDiskMeter.Measure(container.Sandbox, disk.BytesPerFile);
-        var asked = Math.Min(bytes, container.AllowedBytes);
+        var former = _listed.Values.Select(own => own.GetValueOrDefault(sandbox)).OfType<DiskExcess>().FirstOrDefault();
+        if (former is not { Bytes: >= LargeBytes }) return false;
+
         try
         {
-            using var sandbox = DirectoryHandle.Open(container.Sandbox);
-            sandbox.TrySetAttribute(RawName.Of("."), Attribute, Encoding.UTF8.GetBytes($"{container.Mark.Cgroup} {bytes} {asked}"));
+            DeleteAllButLogs(sandbox);
+            using var errors = OutputFileStore.Append(Path.Combine(sandbox, SandboxPath.ErrorsName));
+            if (errors is not null) RandomAccess.Write(errors, DeletedNote, RandomAccess.GetLength(errors));
         }
         catch (IOException)
         {
-            // The sandbox is gone, or the disk is full. This agent still counts what is there.
+            return false;
         }
 
-        Keep(new(container.Mark.Cgroup, Container: null, container.Sandbox, bytes) { Asked = asked });
-        return bytes;
+        return Record(former.Team, sandbox, former.Asked, disk) <= former.Bytes / 2;
     }
 
     /// <param name="disk">Says how exact the answer must be.</param>
@@ -66,6 +75,38 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
         return long.TryParse(size, out var bytes) && long.TryParse(allowed, out var asked)
             ? new(team, Container: null, sandbox, bytes) { Asked = asked }
             : null;
+    }
+
+    private static void DeleteAllButLogs(string sandbox)
+    {
+        using var top = DirectoryHandle.Open(sandbox);
+        foreach (var name in top.List().Where(name => !TeamDiskMeter.IsLog(name.Bytes) && !top.TryUnlink(name)))
+        {
+            // The attempt to remove a mount point throws, so nothing in a mount is deleted.
+            using var directory = top.OpenDirectory(name);
+            if (directory is null || top.TryRemoveDirectory(name)) continue;
+
+            TreeEraser.Empty(directory);
+            top.TryRemoveDirectory(name);
+        }
+    }
+
+    private long Record(string team, string path, long allowed, DiskState disk)
+    {
+        var bytes = TeamDiskMeter.Measure(path, disk.BytesPerFile);
+        var asked = Math.Min(bytes, allowed);
+        try
+        {
+            using var sandbox = DirectoryHandle.Open(path);
+            sandbox.TrySetAttribute(RawName.Of("."), Attribute, Encoding.UTF8.GetBytes($"{team} {bytes} {asked}"));
+        }
+        catch (IOException)
+        {
+            // The sandbox is gone, or the disk is full. This agent still counts what is there.
+        }
+
+        Keep(new(team, Container: null, path, bytes) { Asked = asked });
+        return bytes;
     }
 
     private void Survey()

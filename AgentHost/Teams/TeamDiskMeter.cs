@@ -24,6 +24,9 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
 
     public static long BytesOf(Resources resources) => (long)(ResourceLimits.Request(resources, "disk") * (1 << 20));
 
+    public static bool IsLog(string name) =>
+        name.Split('.', 2) is ["stdout" or "stderr", .. var number] && number.All(text => text.All(char.IsAsciiDigit));
+
     public DiskState Describe(decimal used)
     {
         var total = new DriveInfo(settings.WorkDirectory).TotalSize;
@@ -64,9 +67,6 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
 
         static bool IsDeleted(string path) => new FileInfo(path).LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
     }
-
-    private static bool IsLog(string name) =>
-        name.Split('.', 2) is ["stdout" or "stderr", .. var number] && number.All(text => text.All(char.IsAsciiDigit));
 
     private static long LogBytesIn(string sandbox)
     {

@@ -6,11 +6,9 @@ namespace MesosOrleans.AgentHost.Teams;
 
 /// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskBlame"/>.</summary>
 internal sealed partial class TeamDiskService(
-    TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, EndedSandboxes ended, TeamDiskSettings settings,
+    TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, EndedSandboxes ended, DiskReserve reserve, TeamDiskSettings settings,
     ContainerRunsService runs, IGarbageCollector collector, TimeProvider time, ILogger<TeamDiskService> log) : BackgroundService
 {
-    private const int LargeSandboxBytes = 1 << 20;
-
     private readonly Lock _gate = new();
     private readonly DiskPressure _pressure = new();
     private (long At, decimal Used)? _lastLook;
@@ -61,8 +59,11 @@ internal sealed partial class TeamDiskService(
 
         var inUse = teams.Running.Select(one => one.Sandbox).ToHashSet();
         var blame = DiskBlame.Of([.. MeasureRunning(disk), .. ended.Read(disk, inUse)], disk.Free, disk.Headroom);
-        foreach (var sandbox in blame.Deleted) collector.Schedule(sandbox, DateTimeOffset.UnixEpoch);
+        foreach (var sandbox in blame.Deleted.Where(path => !ended.TryLeaveLogs(path, disk)))
+            collector.Schedule(sandbox, DateTimeOffset.UnixEpoch);
+
         volumes.Stopped = blame.Stopped;
+        UseReserve(blame, disk);
         if (blame.Killed is { Container: { } container } killed)
         {
             runs.Limit(container, string.Create(
@@ -71,7 +72,19 @@ internal sealed partial class TeamDiskService(
         }
 
         _excused = disk.Total == 0 ? 0 : (decimal)blame.Excused / disk.Total;
-        _lastLook = (time.GetTimestamp(), used);
+
+        // The end of a killed task changes what is to be done, even if it frees nothing.
+        _lastLook = blame.Killed is null ? (time.GetTimestamp(), used) : null;
+    }
+
+    private void UseReserve(DiskBlame blame, DiskState disk)
+    {
+        // A writer that still runs would take the room at once.
+        var isNeeded = blame is { Stopped: not null, Killed: null } && disk.Free < DiskReserve.BytesOn(disk);
+        if (isNeeded && reserve.Release()) LogReserveUsed(log, volumes.Fullest);
+
+        if (!volumes.IsEmpty) reserve.Keep(disk);
+        else if (!teams.Running.Any()) reserve.Release();
     }
 
     private bool TakeEnded(DiskState disk)
@@ -80,7 +93,7 @@ internal sealed partial class TeamDiskService(
         while (teams.Ended.TryDequeue(out var container))
         {
             volumes.Note(container);
-            hasLargeOne |= ended.Add(container, disk) >= LargeSandboxBytes;
+            hasLargeOne |= ended.Add(container, disk) >= EndedSandboxes.LargeBytes;
         }
 
         return hasLargeOne;
@@ -116,6 +129,9 @@ internal sealed partial class TeamDiskService(
         var nested = teams.Running.Where(one => one.Parent == container.Id).ToList();
         return nested is [_, ..] && nested.TrueForAll(HasLimit);
     }
+
+    [LoggerMessage(7865, LogLevel.Warning, "The volume {Directory} has filled the disk, so the other teams get the agent's reserve")]
+    private static partial void LogReserveUsed(ILogger log, string? directory);
 
     [LoggerMessage(7862, LogLevel.Warning, "The teams' use of the disk is unknown: {Reason}")]
     private static partial void LogNotMeasured(ILogger log, string reason);

@@ -24,7 +24,8 @@ internal static class TeamHosting
                 given.GetRequiredService<IsolatorSet>(), ports, ResourceLimits.Request(offered, "mem"),
                 flags.Get(IsolationFlags.MaxTeamProcesses) ?? DefaultProcesses(), given.GetRequiredService<ILogger<TeamLimits>>()))
             .AddSingleton<IContainerAttachment>(given => given.GetRequiredService<TeamLimits>())
-            .AddSingleton<TeamVolumes>().AddSingleton<IContainerAttachment>(given => given.GetRequiredService<TeamVolumes>())
+            .AddSingleton<DiskReserve>().AddSingleton<TeamVolumes>()
+            .AddSingleton<IContainerAttachment>(given => given.GetRequiredService<TeamVolumes>())
             .AddSingleton(disk).AddSingleton<TeamDiskMeter>().AddSingleton<EndedSandboxes>().AddSingleton<TeamDiskService>()
             .AddHostedService(given => given.GetRequiredService<TeamDiskService>()).AddHostedService<TeamMemoryService>();
     }

@@ -10,7 +10,7 @@ namespace MesosOrleans.AgentHost.Teams;
 /// Knows how far the teams' volumes on the agent's own disk are beyond their sizes, also while no task runs on them. On a disk that is
 /// nearly full, only the helpers of backups and moves start on such a volume.
 /// </summary>
-internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachment
+internal sealed class TeamVolumes(TeamDiskSettings settings, TeamDiskMeter meter, DiskReserve reserve) : IContainerAttachment
 {
     private readonly VolumeLayout _layout = new(settings.WorkDirectory);
     private readonly string _file = Path.Combine(TeamDirectory.FolderIn(settings.WorkDirectory), "volumes");
@@ -19,7 +19,13 @@ internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachm
     /// <summary>The team whose tasks must write no more, or null.</summary>
     public string? Stopped { get; set; }
 
-    public bool Concerns(ContainerSpec spec) => Stopped is not null && spec is { Team: not null, Setup: null or { Helper: null } };
+    public bool IsEmpty => _volumes.IsEmpty;
+
+    /// <summary>The directory of the volume that is furthest above its size.</summary>
+    public string? Fullest => _volumes.OrderByDescending(one => one.Value.Excess).Select(one => one.Key).FirstOrDefault();
+
+    public bool Concerns(ContainerSpec spec) =>
+        spec is { Team: not null, Setup: null or { Helper: null } } && WritableIn(spec.Resources).Any();
 
     public Task<ContainerSpec> Attach(ContainerSpec spec, CancellationToken cancel)
     {
@@ -34,6 +40,7 @@ internal sealed class TeamVolumes(TeamDiskSettings settings) : IContainerAttachm
             }
         }
 
+        reserve.Keep(meter.Describe(Sandboxes.DiskUsageStore.Used(settings.WorkDirectory)));
         return Task.FromResult(spec);
     }
 
