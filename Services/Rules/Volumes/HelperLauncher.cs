@@ -149,7 +149,11 @@ internal sealed class HelperLauncher(
     {
         var service = _table.Services[operation.Request.ServiceId];
         var order = orders.Of(operation, service);
-        setup = setup with { Helper = setup.Helper! with { KeepsOwners = MayServeImages(service, operation.Request.Number) } };
+
+        // What comes from a backup or an archive may have the owners of an image, to which the service can return.
+        var bringsOwners = operation.Step is VolumeStep.Restore or VolumeStep.Import && !pool.Offer.LacksUserNamespaces;
+        var keepsOwners = bringsOwners || MayServeImages(service, operation.Request.Number);
+        setup = setup with { Helper = setup.Helper! with { KeepsOwners = keepsOwners } };
         var task = HelperTasks.Build(operation, order, side, placement, setup, state.Access.DefaultUser);
         pool.Launch(task);
         pool.CountLaunchOf(RoomDemand.KeyOfOperation(operation.Id));

@@ -9,14 +9,15 @@ namespace MesosOrleans.FileTrees;
 
 /// <summary>
 /// Keeps the owners that a tree has in a team's user namespace, while a task outside has all its files.
-/// <para>A file gets a note only if its owner differs from its directory's, so a file that is made meanwhile follows its directory. The
-/// top's note is written and removed last, so the call after a crash does all again. Backups and moves keep the notes. The team can
-/// write them too, so they name only its own IDs, and count only for its own files.</para>
+/// <para>A file gets a note only if its owner differs from its directory's, or it has set-ID bits. So a file that is made meanwhile
+/// follows its directory. The top's note is written and removed last, so the call after a crash does all again. Backups and moves keep
+/// the notes. The team can write them too, so they name only its own IDs, and count only for its own files.</para>
 /// </summary>
 internal static partial class OwnerNotes
 {
     private const string Attribute = "user.mesos.owner";
     private const int EmptyPath = 0x1000, NoteBytesMax = 32, NotSupported = 95;
+    private const UnixFileMode SetIdBits = UnixFileMode.SetUser | UnixFileMode.SetGroup;
 
     public static bool AreIn(string directory) => Read(directory) is not null;
 
@@ -45,7 +46,7 @@ internal static partial class OwnerNotes
         using var top = DirectoryHandle.Open(directory);
         if (Read(top.ProcPath) is not { } ofTop) return;
 
-        Walk(top, ofTop, (file, found, ofDirectory) =>
+        Walk(top, ofTop with { SetIds = 0 }, (file, found, ofDirectory) =>
         {
             var owner = Read(FileNative.PathOf(file)) ?? ofDirectory;
             var (user, group) = Outside(owner, ids);
@@ -53,7 +54,10 @@ internal static partial class OwnerNotes
             // A change of owner clears the set-ID bits, even if the owner stays.
             var changes = ids.Owns(found.UserId) && (found.UserId, found.GroupId) != (user, group);
             if (changes && fchownat(file, "", user, group, EmptyPath) != 0) throw Failure();
-            return owner;
+
+            var hadSetIds = owner.SetIds != 0 && found.Kind == FileKind.File && ids.Owns(found.UserId);
+            if (hadSetIds) File.SetUnixFileMode(FileNative.PathOf(file), found.Mode | owner.SetIds);
+            return owner with { SetIds = 0 };
         });
         var (topUser, topGroup) = Outside(ofTop, ids);
         top.SetOwner(RawName.Of("."), topUser, topGroup);
@@ -80,7 +84,7 @@ internal static partial class OwnerNotes
 
     private static Owner OwnerOf(FileStatus status, TeamIds ids)
     {
-        return new(Inside(status.UserId), Inside(status.GroupId));
+        return new(Inside(status.UserId), Inside(status.GroupId), status.Kind == FileKind.File ? status.Mode & SetIdBits : 0);
 
         uint Inside(uint id) => TeamIds.IsInRange(id, ids.FirstId) ? id - ids.FirstId : 0;
     }
@@ -92,16 +96,17 @@ internal static partial class OwnerNotes
     {
         Span<byte> note = stackalloc byte[NoteBytesMax];
         var length = (int)Math.Max(0, getxattr(path, Attribute, note, note.Length));
-        return Encoding.ASCII.GetString(note[..length]).Split(':') is [var first, var second]
+        return Encoding.ASCII.GetString(note[..length]).Split(':') is [var first, var second, var third]
             && uint.TryParse(first, CultureInfo.InvariantCulture, out var user)
             && uint.TryParse(second, CultureInfo.InvariantCulture, out var group)
-            ? new(user, group)
+            && int.TryParse(third, CultureInfo.InvariantCulture, out var bits)
+            ? new(user, group, (UnixFileMode)bits & SetIdBits)
             : null;
     }
 
     private static void Write(string path, Owner owner)
     {
-        var note = Encoding.ASCII.GetBytes($"{owner.User}:{owner.Group}");
+        var note = Encoding.ASCII.GetBytes($"{owner.User}:{owner.Group}:{(int)owner.SetIds}");
         if (setxattr(path, Attribute, note, note.Length, 0) != 0 && Marshal.GetLastPInvokeError() != NotSupported) throw Failure();
     }
 
@@ -120,5 +125,5 @@ internal static partial class OwnerNotes
     private static partial int removexattr(string path, string name);
 
     /// <summary>By the IDs inside the namespace.</summary>
-    private readonly record struct Owner(uint User, uint Group);
+    private readonly record struct Owner(uint User, uint Group, UnixFileMode SetIds);
 }
