@@ -22,9 +22,7 @@ internal readonly record struct SpawnedProcess(int Pid, Task<int?>? Ended = null
         SpawnRoute? route, string program, IReadOnlyList<string> argv, IReadOnlyList<string> environment, scoped SpawnOptions options,
         out SpawnedProcess process)
     {
-        // Only a process from outside can enter a container that the spawner has not started.
-        if (route is not null && route.Spawner.Start(route, [program, .. argv], environment, options, out process) is { } answer)
-            return answer;
+        if (route is not null) return route.Spawner.Start(route, [program, .. argv], environment, options, out process);
 
         var errno = ProcessSpawner.Start(program, argv, environment, options, out var pid);
         process = new(pid);

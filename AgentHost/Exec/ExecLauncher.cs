@@ -23,7 +23,7 @@ internal sealed class ExecLauncher(
     {
         var launch = container is ExternalContainer ? external!.LaunchOf(container.Id, spec) : LaunchOf(container as MesosContainer, spec);
         var team = teams?.Find(spec.User ?? spec.SessionUsers?.OfTask);
-        var route = spawners?.RouteOf(team?.FirstId, container?.Id, joins: container is not null);
+        var route = team is not null && IsWalled(container) ? spawners?.RouteOf(team.FirstId, container?.Id, container is not null) : null;
         try
         {
             return await ExecProcess.Start(launcher, launch with { Route = route }, spec.Terminal);
@@ -74,6 +74,15 @@ internal sealed class ExecLauncher(
     private UserAccount AccountOf(string user) => teams?.Find(user) is { IsOfCluster: true } team
         ? ContainerUserClient.OfCluster(user, team.FirstId)
         : UserAccountClient.Find(user) ?? throw new IOException($"the user '{user}' does not exist any more");
+
+    /// <summary>A spawner can enter only what it has started. That is neither Docker's container, nor one from before the team.</summary>
+    private static bool IsWalled(IContainer? container) => container switch
+    {
+        ExternalContainer external => external.IsSpawned,
+        { Pid: { } pid } => File.ReadAllText($"/proc/{pid}/cmdline") is var words
+            && (words.Length == 0 || words.Contains("\0--walls\0", StringComparison.Ordinal)),
+        _ => true,
+    };
 
     // The process tells, because a restarted agent may have other isolators than the one that launched the task.
     private static bool HasNamespaces(int pid)

@@ -21,14 +21,15 @@ internal sealed class TeamSpawner(string folder, string name, IReadOnlyList<stri
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _disposed = new();
 
-    /// <summary>Returns 0, an error number, or null if the process joins a container that the spawner does not have.</summary>
+    /// <summary>Returns 0, or the error number if the program was not started.</summary>
     /// <param name="route">Names the container.</param>
     /// <param name="command">The program, followed by all its arguments.</param>
     /// <param name="environment">Each has the form NAME=VALUE.</param>
     /// <param name="options">Only its descriptors, directory and blocked signals count.</param>
     /// <param name="process">What was started.</param>
     /// <exception cref="LaunchFailedException">No spawner answers.</exception>
-    public int? Start(
+    /// <exception cref="IOException">The process joins a container that the spawner does not have.</exception>
+    public int Start(
         SpawnRoute route, string[] command, IReadOnlyList<string> environment, scoped SpawnOptions options, out SpawnedProcess process)
     {
         var order = Encode(route, command, environment, options);
@@ -42,7 +43,9 @@ internal sealed class TeamSpawner(string folder, string name, IReadOnlyList<stri
         if (answer > 0) return 0;
 
         Native.close(connection);
-        return answer == SpawnHeader.UnknownContainer ? null : -answer;
+        return answer == SpawnHeader.UnknownContainer
+            ? throw new IOException("the task has ended, or its team's spawner on the agent was killed: restart the task")
+            : -answer;
     }
 
     /// <summary>The spawner ends with its last descendant from now on.</summary>

@@ -54,10 +54,13 @@ internal sealed class ExternalCalls(ExternalSettings settings, Teams.TeamSpawner
             Input = HostFrame.Of(ContainerizerLaunchCodec.Instance, launch),
             Directory = spec.Directory,
             Owner = owner,
-            Route = plan is { HasUserNamespaces: true } ? spawners?.RouteOf(owner?.Team?.FirstId, spec.Id) : null,
+            Route = RouteOf(spec, owner),
             Environment = variables.ToImmutable(),
         };
     }
+
+    public SpawnRoute? RouteOf(ContainerSpec spec, UserAccount? owner) =>
+        plan is { HasUserNamespaces: true } ? spawners?.RouteOf(owner?.Team?.FirstId, spec.Id) : null;
 
     public ExternalCall Wait(ContainerSpec spec, UserAccount? owner) =>
         About(spec, owner, ContainerizerCommand.Wait, HostFrame.Of(ContainerizerWaitCodec.Instance, new ContainerizerWait(spec.Id))) with { Limit = null };

@@ -33,6 +33,9 @@ internal sealed class ExternalContainer : IContainer
     /// <summary>The grace period of a task that has no kill policy.</summary>
     public required TimeSpan DefaultGrace { get; init; }
 
+    /// <summary>Its team's spawner has started it.</summary>
+    public bool IsSpawned { get; init; }
+
     public IReadOnlyList<string> Addresses { get; set; } = [];
 
     public ContainerId Id => _calls.Container;

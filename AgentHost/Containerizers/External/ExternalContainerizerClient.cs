@@ -7,15 +7,19 @@ internal sealed partial class ExternalContainerizerClient(
     ExternalSettings settings, ExternalProgramClient program, ExternalCalls calls, ContainerMonitorService monitor, TimeProvider time,
     ILogger<ExternalContainerizerClient> log, Exec.ExternalExec? exec = null) : IContainerizer
 {
-    /// <summary>In the run's directory: an external program has this container.</summary>
+    /// <summary>In the run's directory: an external program has this container. It is empty unless a spawner has started that.</summary>
     public const string MarkName = "external";
 
     public async Task<IContainer> Launch(ContainerSpec spec, CancellationToken cancel)
     {
         spec.DemandAdmission();
-        var of = new ExternalContainerCallsClient(program, calls, spec, ContainerUserClient.AccountOf(spec));
-        if (spec.RunDirectory is { } run) await File.WriteAllBytesAsync(Path.Combine(run, MarkName), [], cancel);
-        var container = await of.Launch(cancel) is { } problem ? throw new ContainerizerException(problem) : Monitored(spec, of);
+        var owner = ContainerUserClient.AccountOf(spec);
+        var of = new ExternalContainerCallsClient(program, calls, spec, owner);
+        var isSpawned = calls.RouteOf(spec, owner) is not null;
+        if (spec.RunDirectory is { } run) await File.WriteAllTextAsync(Path.Combine(run, MarkName), isSpawned ? "spawned" : "", cancel);
+        if (await of.Launch(cancel) is { } problem) throw new ContainerizerException(problem);
+
+        var container = Monitored(spec, of, isSpawned);
         if (exec is not null && spec.Network is null && spec.Container?.Docker?.Network is DockerNetwork.Bridge or DockerNetwork.User)
             container.Addresses = await exec.FindAddresses(spec.Id);
         return container;
@@ -42,7 +46,8 @@ internal sealed partial class ExternalContainerizerClient(
             {
                 // A former agent's wait would wait beside ours.
                 await MarkedProcessStore.End(mark => mark == CallMark.Of(ContainerizerCommand.Wait, spec.Id.Value), TimeSpan.Zero, time);
-                found.Add(spec.Id, Monitored(spec, new ExternalContainerCallsClient(program, calls, spec, owner: null)));
+                var isSpawned = IsOurs(spec) && new FileInfo(Path.Combine(spec.RunDirectory!, MarkName)).Length > 0;
+                found.Add(spec.Id, Monitored(spec, new ExternalContainerCallsClient(program, calls, spec, owner: null), isSpawned));
             }
             else
             {
@@ -74,9 +79,9 @@ internal sealed partial class ExternalContainerizerClient(
         LogOrphan(log, orphan.Value, problem ?? "is gone");
     }
 
-    private ExternalContainer Monitored(ContainerSpec spec, ExternalContainerCallsClient of)
+    private ExternalContainer Monitored(ContainerSpec spec, ExternalContainerCallsClient of, bool isSpawned)
     {
-        var container = new ExternalContainer(of, time) { DefaultGrace = settings.DefaultGrace };
+        var container = new ExternalContainer(of, time) { DefaultGrace = settings.DefaultGrace, IsSpawned = isSpawned };
         monitor.Add(spec, container);
         return container;
     }

@@ -39,7 +39,7 @@ public sealed class TeamSpawnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_task_outlives_its_killed_spawner_and_can_still_be_entered()
+    public async Task A_task_outlives_its_killed_spawner_and_no_session_starts_outside_a_domain()
     {
         using var task = Launch(Route("shop", "server"), "exec sleep 100000");
         var (server, spawner) = (await task.Started, SpawnerOf(task));
@@ -47,7 +47,8 @@ public sealed class TeamSpawnerTests : IDisposable
         Assert.Equal(0, LauncherSandbox.Signal(spawner, Native.SigKill));
         await LauncherSandbox.Gone(spawner);
 
-        Assert.True(await Reaches(Route("shop", "server", joins: true), server));
+        var refusal = await Assert.ThrowsAsync<IOException>(() => Reaches(Route("shop", "server", joins: true), server));
+        Assert.Contains("restart the task", refusal.Message, StringComparison.Ordinal);
         Assert.False(await Reaches(Route("shop", "later"), server));
         task.Kill(TimeSpan.FromMinutes(1));
         Assert.Equal(Native.SigTerm, (await task.Exited).Signal);
