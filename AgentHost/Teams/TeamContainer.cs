@@ -19,12 +19,19 @@ internal sealed record TeamContainer(ContainerId Id, ContainerId? Parent, string
 
     public long AllowedBytes => TeamDiskMeter.BytesOf(Resources.Where(entry => !entry.IsVolume)) + (BytesOfEnded ?? 0);
 
+    /// <summary>It may use more memory than it has requested, so the quota can be what stops it.</summary>
+    public bool MayBurst { get; private init; }
+
     private string? EndedPath { get; init; }
 
     public static TeamContainer Of(ContainerSpec spec, TeamMark mark)
     {
         var path = mark.RunsGroups && spec.RunDirectory is { } run ? Path.Combine(run, EndedFile) : null;
-        var container = new TeamContainer(spec.Id, spec.Parent, spec.Directory, spec.Resources, mark) { EndedPath = path };
+        var container = new TeamContainer(spec.Id, spec.Parent, spec.Directory, spec.Resources, mark)
+        {
+            EndedPath = path,
+            MayBurst = mark.RunsGroups || spec.Limits.Mem > ResourceLimits.Request(spec.Resources, "mem"),
+        };
         if (!File.Exists(path)) return container;
 
         return container with { BytesOfEnded = long.TryParse(File.ReadAllText(path), out var bytes) ? bytes : null };

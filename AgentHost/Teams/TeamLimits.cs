@@ -158,7 +158,9 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         {
             var quota = _cgroups[container.Mark.Cgroup].Quota;
             var colon = message.IndexOf(':', StringComparison.Ordinal);
-            return quota is null ? message : message.Insert(colon, $" (the team's quota is {quota:0}MB)");
+            return quota is null || !container.MayBurst
+                ? message
+                : message.Insert(colon, $" (the team's quota is {quota:0}MB)");
         }
     }
 

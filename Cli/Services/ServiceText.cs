@@ -138,9 +138,7 @@ internal static class ServiceText
         : Serving(service).Any() ? "degraded"
         : "down";
 
-    /// <summary>The kernel's counters fill a screen, and <c>--json</c> has them.</summary>
-    private static string Failure(FailureAnswer task) =>
-        Join(": ", $"{task.State} on {task.Host}", task.Message?.Split("\n\nMEMORY STATISTICS:")[0])!;
+    private static string Failure(FailureAnswer task) => Join(": ", $"{task.State} on {task.Host}", task.Message)!;
 
     /// <summary>A file is long, so only its changed lines are shown.</summary>
     private static IEnumerable<string> Differences(FieldDifference field) =>

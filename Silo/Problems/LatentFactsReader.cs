@@ -10,7 +10,7 @@ namespace MesosOrleans.Silo.Problems;
 /// <summary>Gathers the facts for <see cref="LatentProblems"/>.</summary>
 internal sealed partial class LatentFactsReader(
     IGrainFactory grains, SecretStore secrets, RoleGrantStore grants, ServiceAccess access, TimeProvider time,
-    ILogger<LatentFactsReader> log)
+    ILogger<LatentFactsReader> log, Authentication.IUserDirectory? users = null)
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(6);
 
@@ -59,7 +59,7 @@ internal sealed partial class LatentFactsReader(
     private async Task<Dictionary<string, string>> ReadLaunchErrors(List<ServiceDefinition> services, ProblemFacts facts)
     {
         var launching = services.FindAll(one => one is { Instances: > 0, IsRecovered: false });
-        var gate = new SubmissionGate(grants, access, grains);
+        var gate = new SubmissionGate(grants, access, grains, users);
         var errors = facts.Agents.Any(agent => agent.Connected)
             ? await gate.Judge(launching.Select(one => (one.Id, one.Task)), facts.Agents)
             : [];

@@ -60,7 +60,7 @@ internal sealed class CopyRules(ServiceTable table, VolumeReleases releases, Rou
         // Unreachable without an agent is TASK_UNKNOWN.
         if (status.State.IsTerminal() || status is { State: TaskState.Unreachable, SlaveId: null })
         {
-            End(copy, status.State.IsTerminal() ? status.State : TaskState.Lost, status.Message, isFailure);
+            End(copy, status.State.IsTerminal() ? status.State : TaskState.Lost, StatusText.Of(status), isFailure);
             return;
         }
 

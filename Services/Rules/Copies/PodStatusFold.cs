@@ -26,7 +26,7 @@ internal static class PodStatusFold
         {
             State = state,
             ChangedAt = state == before.State ? before.ChangedAt : now,
-            Message = status.IsReconciliation && !state.IsTerminal() ? before.Message : status.Message,
+            Message = status.IsReconciliation && !state.IsTerminal() ? before.Message : StatusText.Of(status),
             CheckResult = status.CheckStatus ?? before.CheckResult,
         };
         var all = task.Containers.Replace(before, after);

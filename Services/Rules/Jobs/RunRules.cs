@@ -162,7 +162,7 @@ internal static class RunRules
     }
 
     private static string Describe(TaskStatus status) =>
-        status.Message is { Length: > 0 } message && !(status.IsReconciliation && status.State != TaskState.Lost)
+        StatusText.Of(status) is { Length: > 0 } message && !(status.IsReconciliation && status.State != TaskState.Lost)
             ? string.Concat(message.EnumerateRunes().Take(MaxMessageLength))
             : status.State.WireName();
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MesosOrleans.Http;
 using MesosOrleans.Protocol;
 using MesosOrleans.Security;
 using MesosOrleans.Services;
@@ -90,6 +91,9 @@ internal static class TeamDefaults
     {
         if (owner["user"] is not JsonValue user || own.Contains(user.ToString())) return;
         if ((owner[variablesField] ??= new JsonObject()) is not JsonObject variables) return;
+
+        if (user.ToString().Split(':').Any(part => ulong.TryParse(part, out var id) && id >= ushort.MaxValue))
+            throw new ApiException(422, $"user '{user}' cannot be used: a team's images have the IDs up to {ushort.MaxValue - 1}");
 
         variables[ContainerSupport.UserVariable] = user.ToString();
         owner.Remove("user");

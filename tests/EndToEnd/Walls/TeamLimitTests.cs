@@ -99,6 +99,9 @@ public sealed class TeamLimitTests
 
         Assert.True(second.Errors.Contains("Memory limit exceeded", StringComparison.Ordinal), $"{second}");
         Assert.Contains("Memory limit exceeded (the team's quota is 300MB)", above.Errors, StringComparison.Ordinal);
+        var own = await _cluster.TryJob("kim", "own", Take(100));
+        Assert.Contains("Memory limit exceeded: Requested: 64MB", own.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("STATISTICS", own.Errors, StringComparison.Ordinal);
         Assert.Equal("here", await _cluster.Exec("ada", "calm", "echo here"));
 
         await Eventually.Holds("its use is known", async () => (double)(await Mesos.Json("team show labs", "kim"))["usedMem"]! >= 120);
@@ -193,10 +196,11 @@ public sealed class TeamLimitTests
         Assert.Equal("1000000", await _cluster.Exec("ada", "neighbour", "head -c 1000000 /dev/zero > new; wc -c < new"));
         Assert.Equal(tasks, await Mesos.Tasks("neighbour", "ada"));
 
-        await Mesos.Run("job run -", "bob", $"{{id: left, cpus: 0.1, mem: 512, {On(C)}, cmd: head -c 110M /dev/zero > big}}");
+        await Mesos.Run("job run -", "bob", $"{{id: left, cpus: 0.1, mem: 512, {On(C)}, cmd: echo why; head -c 110M /dev/zero > big}}");
         await _cluster.RestartAgent(C);
         await _cluster.Exec("ada", "neighbour", $"head -c {MegabytesToFill()}M /dev/zero > new");
         await Eventually.Holds("the next agent deletes the result of bob", () => Task.FromResult(MegabytesToFill() > 90));
+        Assert.Equal("why", await Mesos.Run("logs left", "bob"));
         Assert.Equal(tasks, await Mesos.Tasks("neighbour", "ada"));
         await _cluster.Exec("ada", "neighbour", "rm new");
 
@@ -209,7 +213,7 @@ public sealed class TeamLimitTests
 
         await Mesos.Run("service run - --no-wait", "bob", $$"""
             {id: hoard, cpus: 0.1, mem: 512, {{On(C)}},
-             cmd: 'while head -c 1000000 /dev/zero >> data/big; do sleep 0.$(($(df --output=pcent . | tr -dc 0-9) / 88 * 5)); done',
+             cmd: 'fallocate -l $(df --output=avail -B1 . | tail -1) data/big; cat /dev/zero > data/rest; exec sleep 100000',
              container: {type: MESOS, volumes: [{containerPath: data, mode: RW, persistent: {size: 5} }]} }
             """);
         await Eventually.Holds("the full volume keeps its task from starting", async () =>
@@ -218,6 +222,7 @@ public sealed class TeamLimitTests
             return status.Contains("which is above its size", StringComparison.Ordinal);
         });
         Assert.Equal("precious", await Mesos.Run("logs result", "ada"));
+        Assert.Equal("1000000", await _cluster.Exec("ada", "neighbour", "head -c 1000000 /dev/zero > new; wc -c < new"));
         await Mesos.Run("service stop hoard --destroy_volumes", "bob");
         await Stop("ada", "neighbour");
         await _cluster.StopAgent(C);

@@ -153,14 +153,18 @@ public sealed class TeamWallTests
 
         await Deploy("root", $"docker: {{image: '{Image}'}},");
         await _cluster.Exec("bob", "notes", "chown 0 data/; chown -R 999:999 data/sub; touch data/sub/roots");
+        await _cluster.Exec("bob", "notes", "chmod 4400 data/sub/note");
+        await Mesos.Run("volumes backup notes#0", "bob");
         await Deploy("plain", "");
 
         Assert.Equal("kept\nteam-ads\nteam-ads", await _cluster.Exec("bob", "notes", Read));
 
+        var newest = (await Mesos.Json("volumes backups notes", "bob"))[0]!["id"];
+        await Mesos.Run($"volumes restore notes#0 --backup={newest}", "bob");
         await _cluster.Exec("bob", "notes", "touch data/sub/new data/top");
         await Deploy("root", $"docker: {{image: '{Image}'}},");
-        var owners = await _cluster.Exec("bob", "notes", "cd data; stat -c '%n %u' top sub sub/note sub/new sub/roots");
-        Assert.Equal("top 0\nsub 999\nsub/note 999\nsub/new 999\nsub/roots 0", owners);
+        var owners = await _cluster.Exec("bob", "notes", "cd data; stat -c '%n %u' top sub sub/note sub/new sub/roots; stat -c %a sub/note");
+        Assert.Equal("top 0\nsub 999\nsub/note 999\nsub/new 999\nsub/roots 0\n4400", owners);
         await Mesos.Run("service stop notes --destroy_volumes", "bob");
 
         Task<string> Deploy(string version, string image) => Mesos.Run("service run -", "bob", $$"""
@@ -275,6 +279,9 @@ public sealed class TeamWallTests
              acceptedResourceRoles: ['*']}
             """);
         Assert.Equal(Walled, await _cluster.Exec("ada", "applied", Who));
+
+        Assert.DoesNotContain("privilege allow", await Mesos.Run("describe applied", "ada"), StringComparison.Ordinal);
+        await Mesos.Refused("IDs up to 65534", "job run -", "ada", $"{{id: huge, cmd: id, {InImage} user: '100000'}}");
 
         await Patch("""{"env": {"A": "b"}}""");
         Assert.Equal(Walled, await _cluster.Exec("ada", "applied", $"test $A = b; {Who}"));
