@@ -27,7 +27,7 @@ internal sealed class VolumeHandover(string workDirectory)
         var keptRange = isOfGroup ? user.Team?.FirstId : ownRange;
         var takenRange = formerRange == keptRange ? null : formerRange;
         var takesOthers = takesRoots || takenRange is not null;
-        if (takenRange is not null && takenRange == user.Team?.FirstId) await Task.Run(() => OwnerNotes.Take(volume, user.Team));
+        if (takenRange is { } left) await Leave(volume, left, user.Team);
         if (takesOthers || !user.MayKeep(volume))
         {
             // A walk of a large volume takes minutes.
@@ -35,12 +35,9 @@ internal sealed class VolumeHandover(string workDirectory)
             else Transfer();
         }
 
-        // The former team's users may have been admitted.
-        if (takenRange is not null && takenRange != user.Team?.FirstId) AccessControlList.Clear(volume);
         if (takesRoots) _usedByRoot.Remove(volume);
         if (takenRange is not null) _usedByTeam.Remove(volume);
-        if (ownRange is { } first && first != formerRange) _usedByTeam.Set(volume, first);
-        if (ownRange is not null && OwnerNotes.AreIn(volume)) await Task.Run(() => OwnerNotes.Apply(volume, user.Team!));
+        if (user.KeepsOwners) await Enter(volume, user.Team!);
 
         void Transfer() => OwnerTransfer.Give(volume, user.UserId, user.GroupId, takesRoots, takenRange);
     }
@@ -50,5 +47,18 @@ internal sealed class VolumeHandover(string workDirectory)
     {
         _usedByRoot.Remove(volume);
         _usedByTeam.Remove(volume);
+    }
+
+    /// <summary>The same team may return to its namespace. For any other user, those of the former team must lose their access.</summary>
+    private static async Task Leave(string volume, uint range, Linux.TeamIds? next)
+    {
+        if (next?.FirstId == range) await Task.Run(() => OwnerNotes.Take(volume, next));
+        else AccessControlList.Clear(volume);
+    }
+
+    private async Task Enter(string volume, Linux.TeamIds team)
+    {
+        if (_usedByTeam.Find(volume) != team.FirstId) _usedByTeam.Set(volume, team.FirstId);
+        if (OwnerNotes.AreIn(volume)) await Task.Run(() => OwnerNotes.Apply(volume, team));
     }
 }

@@ -24,6 +24,12 @@ internal sealed unsafe class Spawner
         Native.KeepDescriptorsFromCommand(ListenerFd);
         if (!Native.AdoptOrphans() || !Landlock.ScopeSockets()) return CannotScope;
 
+        Serve(signals);
+        return 0;
+    }
+
+    private void Serve(int signals)
+    {
         const int count = 3;
         var fds = stackalloc Native.PollFd[count];
         fds[0] = new() { Fd = ListenerFd, Events = Native.PollIn };
@@ -40,8 +46,6 @@ internal sealed unsafe class Spawner
             if (fds[1].Revents != 0) Descriptors.Read(signals, pending);
             if (fds[2].Revents != 0) fds[2].Fd = -1;
         }
-
-        return 0;
     }
 
     private static void Answer(int connection, int number) => UnixSocket.Send(connection, MemoryMarshal.AsBytes([number]));

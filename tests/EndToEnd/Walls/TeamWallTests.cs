@@ -163,7 +163,8 @@ public sealed class TeamWallTests
         await Mesos.Run($"volumes restore notes#0 --backup={newest}", "bob");
         await _cluster.Exec("bob", "notes", "touch data/sub/new data/top");
         await Deploy("root", $"docker: {{image: '{Image}'}},");
-        var owners = await _cluster.Exec("bob", "notes", "cd data; stat -c '%n %u' top sub sub/note sub/new sub/roots; stat -c %a sub/note");
+        const string Owners = "cd data; stat -c '%n %u' top sub sub/note sub/new sub/roots; stat -c %a sub/note";
+        var owners = await _cluster.Exec("bob", "notes", Owners);
         Assert.Equal("top 0\nsub 999\nsub/note 999\nsub/new 999\nsub/roots 0\n4400", owners);
         await Mesos.Run("service stop notes --destroy_volumes", "bob");
 
@@ -389,7 +390,8 @@ public sealed class TeamWallTests
         var fetch = $"{InImage} fetch: [{{uri: '{_cluster.Shared}/input'}}],";
         Assert.Equal("fetched", await _cluster.Job("ada", "fetcher", "cat input", fetch));
         var shown = await Mesos.Run("team show lab", "eve");
-        Assert.Matches("(?s)Unix user: daemon.*Members: +eve, fay\nRights: +ports 5432\n.*mem +- +512.*Role: +lab/test\n.*mem +- +128", shown);
+        Assert.Matches("(?s)Unix user: daemon.*Members: +eve, fay\nRights: +ports 5432\n.*mem +- +512", shown);
+        Assert.Matches("(?s)Role: +lab/test\n.*mem +- +128", shown);
         Assert.Equal(["lab"], (await Mesos.Json("team list", "eve")).AsArray().Select(team => (string?)team!["name"]));
         await Mesos.Refused("does not exist", "team show shop", "eve");
         await Mesos.Refused("first remove or update eve, fay", "team remove lab");
