@@ -39,7 +39,7 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
 
         try
         {
-            DeleteAllButLogs(sandbox);
+            DeleteAllButLogs(sandbox, maxLogBytes: (ulong)former.Bytes / 4);
             using var errors = OutputFileStore.Append(Path.Combine(sandbox, SandboxPath.ErrorsName));
             if (errors is not null) RandomAccess.Write(errors, DeletedNote, RandomAccess.GetLength(errors));
         }
@@ -77,10 +77,10 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
             : null;
     }
 
-    private static void DeleteAllButLogs(string sandbox)
+    private static void DeleteAllButLogs(string sandbox, ulong maxLogBytes)
     {
         using var top = DirectoryHandle.Open(sandbox);
-        foreach (var name in top.List().Where(name => !TeamDiskMeter.IsLog(name.Bytes) && !top.TryUnlink(name)))
+        foreach (var name in top.List().Where(name => !Stays(name) && !top.TryUnlink(name)))
         {
             // The attempt to remove a mount point throws, so nothing in a mount is deleted.
             using var directory = top.OpenDirectory(name);
@@ -89,6 +89,8 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
             TreeEraser.Empty(directory);
             top.TryRemoveDirectory(name);
         }
+
+        bool Stays(RawName name) => TeamDiskMeter.IsLog(name.Bytes) && top.StatusOf(name)?.AllocatedBytes <= maxLogBytes;
     }
 
     private long Record(string team, string path, long allowed, DiskState disk)

@@ -29,10 +29,14 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
 
     public DiskState Describe(decimal used)
     {
-        var total = new DriveInfo(settings.WorkDirectory).TotalSize;
+        var disk = new DriveInfo(settings.WorkDirectory);
+        var total = disk.TotalSize;
+
+        // ext4 keeps a twentieth of the disk for root, and a team's writes fail before they reach that.
+        var free = Math.Min((long)((1 - used) * total), disk.AvailableFreeSpace);
         var lacksInodes = DiskSpace.InodesUsed(settings.WorkDirectory) > 1 - settings.Headroom;
         var inodes = lacksInodes ? (long)(FileSystemStatus.Of(settings.WorkDirectory)?.Inodes ?? 0) : 0;
-        return new(total, (long)((1 - used) * total), (long)(settings.Headroom * total), inodes == 0 ? 0 : total / inodes);
+        return new(total, free, (long)(settings.Headroom * total), inodes == 0 ? 0 : total / inodes);
     }
 
     /// <summary>Its sandbox, and what it has written over an OCI image. Logs within the agent's rotation do not count.</summary>

@@ -80,7 +80,7 @@ internal sealed partial class TeamDiskService(
     private void UseReserve(DiskBlame blame, DiskState disk)
     {
         // A writer that still runs would take the room at once.
-        var isNeeded = blame is { Stopped: not null, Killed: null } && disk.Free < DiskReserve.BytesOn(disk);
+        var isNeeded = blame is { Stopped: not null, Killed: null, Deleted: [] } && disk.Free < DiskReserve.BytesOn(disk);
         if (isNeeded && reserve.Release()) LogReserveUsed(log, volumes.Fullest);
 
         if (!volumes.IsEmpty) reserve.Keep(disk);

@@ -213,7 +213,7 @@ public sealed class TeamLimitTests
 
         await Mesos.Run("service run - --no-wait", "bob", $$"""
             {id: hoard, cpus: 0.1, mem: 512, {{On(C)}},
-             cmd: 'fallocate -l $(df --output=avail -B1 . | tail -1) data/big; cat /dev/zero > data/rest; exec sleep 100000',
+             cmd: 'while true; do cat /dev/zero >> data/big; sleep 0.1; done',
              container: {type: MESOS, volumes: [{containerPath: data, mode: RW, persistent: {size: 5} }]} }
             """);
         await Eventually.Holds("the full volume keeps its task from starting", async () =>
