@@ -49,11 +49,11 @@ internal sealed class VolumeHandover(string workDirectory)
         _usedByTeam.Remove(volume);
     }
 
-    /// <summary>The same team may return to its namespace. For any other user, those of the former team must lose their access.</summary>
+    /// <summary>The users of the namespace lose their access. The same team may return there, so its owners are noted.</summary>
     private static async Task Leave(string volume, uint range, Linux.TeamIds? next)
     {
+        AccessControlList.Withdraw(volume);
         if (next?.FirstId == range) await Task.Run(() => OwnerNotes.Take(volume, next));
-        else AccessControlList.Clear(volume);
     }
 
     private async Task Enter(string volume, Linux.TeamIds team)

@@ -75,20 +75,20 @@ internal static class VolumeOwnership
     }
 
     /// <summary>
-    /// Lets the image's other users read a volume of its root, as the workers of a web server must. The top stays closed to the rest
-    /// of the machine. A mode that the container sets afterwards stands, because the list stays with it.
+    /// Lets the image's other users read a volume that is none of theirs, as the workers of a web server must. The top stays closed to
+    /// the rest of the machine. The list stays through a later chmod, so it is written only once.
     /// </summary>
     public static void AdmitReaders(ContainerPlan plan, Linux.TeamIds ids, uint[] readers)
     {
         const UnixFileMode OfOthers = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
         foreach (var volume in readers is [] ? [] : plan.OwnedVolumes)
         {
-            if (FileStatusStore.Behind(volume) is not { } top || top.UserId != ids.UserId) continue;
+            if (FileStatusStore.Behind(volume) is not { } top || !ids.Owns(top.UserId) || readers.Contains(top.UserId)) continue;
             if ((top.Mode & (OfOthers | UnixFileMode.GroupWrite)) != 0 || AccessControlList.IsOn(volume)) continue;
 
             try
             {
-                AccessControlList.Admit(volume, readers[0], AccessControlList.Read, readers);
+                AccessControlList.AdmitAsGroup(volume, readers);
             }
             catch (IOException)
             {

@@ -14,12 +14,29 @@ internal static partial class AccessControlList
 
     /// <summary>Leaves a directory to its owner and one further user, and lets some others read it.</summary>
     /// <exception cref="IOException">The file system has no such lists.</exception>
-    public static void Admit(string directory, uint uid, ushort rights, params uint[] readers)
+    public static void Admit(string directory, uint uid, ushort rights, params uint[] readers) =>
+        Write(directory, readers.Append(uid), id => id == uid ? rights : Read, mask: rights);
+
+    /// <summary>Lets these users read a directory. They then have the group's bits of any mode that its owner sets.</summary>
+    /// <exception cref="IOException">The file system has no such lists.</exception>
+    public static void AdmitAsGroup(string directory, uint[] users) => Write(directory, users, _ => All, mask: Read);
+
+    /// <summary>Removes a directory's list, if it has one. The group must not inherit the bits that were the list's mask.</summary>
+    public static void Withdraw(string directory)
+    {
+        const UnixFileMode OfGroup = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute;
+        if (!IsOn(directory)) return;
+
+        File.SetUnixFileMode(directory, File.GetUnixFileMode(directory) & ~OfGroup);
+        _ = removexattr(directory, "system.posix_acl_access");
+    }
+
+    private static void Write(string directory, IEnumerable<uint> ids, Func<uint, ushort> rightsOf, ushort mask)
     {
         // The kernel wants the users in the order of their numbers.
-        var users = readers.Append(uid).Distinct().Order().Select(id => (User, id == uid ? rights : Read, id));
+        var users = ids.Distinct().Order().Select(id => (User, rightsOf(id), id));
         (ushort Tag, ushort Rights, uint Id)[] entries =
-            [(Owner, All, Nobody), .. users, (Group, 0, Nobody), (Mask, rights, Nobody), (Others, 0, Nobody)];
+            [(Owner, All, Nobody), .. users, (Group, 0, Nobody), (Mask, mask, Nobody), (Others, 0, Nobody)];
         var list = new byte[HeaderBytes + (EntryBytes * entries.Length)];
         BinaryPrimitives.WriteUInt32LittleEndian(list, Version);
         for (var i = 0; i < entries.Length; i++)

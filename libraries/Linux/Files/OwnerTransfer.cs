@@ -103,7 +103,8 @@ internal sealed partial class OwnerTransfer
 
         var isRoots = _takesRoots && status.UserId == 0;
         var follows = status.UserId != _user && (isRoots || status.UserId == _top.UserId || IsInTakenRange(status.UserId));
-        if (!follows || !IsLastName(status)) return;
+        var hasTakenGroup = status.UserId == _user && status.GroupId != _group && IsInTakenRange(status.GroupId);
+        if (!(follows || hasTakenGroup) || !IsLastName(status)) return;
 
         var groupFollows = status.GroupId == _top.GroupId || (isRoots && status.GroupId == 0) || IsInTakenRange(status.GroupId);
         var group = groupFollows ? _group : SameGroup;

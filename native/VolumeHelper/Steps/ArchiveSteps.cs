@@ -124,6 +124,18 @@ internal sealed class ArchiveSteps(StepContext step)
         return [.. members];
     }
 
+    /// <summary>
+    /// An export of a task without an image names the team's user by its number on the machine, and that user is root here. The next
+    /// image gets a list of its own users.
+    /// </summary>
+    private static void AdaptToNamespace(string unpacked)
+    {
+        var outside = File.ReadAllText("/proc/self/uid_map").Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+        if ($"{FileStatusStore.Of(unpacked)?.UserId}" == outside) OwnerTransfer.Give(unpacked, user: 0, group: 0);
+
+        AccessControlList.Withdraw(unpacked);
+    }
+
     private void LiftEach(string staging)
     {
         foreach (var (volume, name) in step.Volumes.Zip(_order.Paths))
@@ -147,7 +159,9 @@ internal sealed class ArchiveSteps(StepContext step)
     /// </summary>
     private void Lift(string unpacked, string volume)
     {
-        var closed = Environment.IsPrivilegedProcess ? AllModes & ~OfOthers : UnixFileMode.None;
+        if (StepContext.IsInTeamNamespace) AdaptToNamespace(unpacked);
+
+        var closed = Environment.IsPrivilegedProcess && !StepContext.IsInTeamNamespace ? AllModes & ~OfOthers : UnixFileMode.None;
         if (_order.Top is { } top) Staging.Lift(unpacked, $"{volume}/{top}", AllModes);
         else Staging.Lift(unpacked, volume, closed);
     }

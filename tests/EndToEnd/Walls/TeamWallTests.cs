@@ -153,19 +153,23 @@ public sealed class TeamWallTests
 
         await Deploy("root", $"docker: {{image: '{Image}'}},");
         await _cluster.Exec("bob", "notes", "chown 0 data/; chown -R 999:999 data/sub; touch data/sub/roots");
-        await _cluster.Exec("bob", "notes", "chmod 4400 data/sub/note");
+        await _cluster.Exec("bob", "notes", "chmod 4400 data/sub/note; chgrp 33 data/sub/roots");
         await Mesos.Run("volumes backup notes#0", "bob");
         await Deploy("plain", "");
 
         Assert.Equal("kept\nteam-ads\nteam-ads", await _cluster.Exec("bob", "notes", Read));
 
+        Assert.Equal("team-ads", await _cluster.Exec("bob", "notes", "stat -c %G data/sub/roots"));
         var newest = (await Mesos.Json("volumes backups notes", "bob"))[0]!["id"];
         await Mesos.Run($"volumes restore notes#0 --backup={newest}", "bob");
         await _cluster.Exec("bob", "notes", "touch data/sub/new data/top");
+        await Mesos.Run("volumes export notes#0 > notes.tar", "bob");
         await Deploy("root", $"docker: {{image: '{Image}'}},");
         const string Owners = "cd data; stat -c '%n %u' top sub sub/note sub/new sub/roots; stat -c %a sub/note";
-        var owners = await _cluster.Exec("bob", "notes", Owners);
-        Assert.Equal("top 0\nsub 999\nsub/note 999\nsub/new 999\nsub/roots 0\n4400", owners);
+        const string AsBefore = "top 0\nsub 999\nsub/note 999\nsub/new 999\nsub/roots 0\n4400";
+        Assert.Equal(AsBefore, await _cluster.Exec("bob", "notes", Owners));
+        await Mesos.Run("volumes import notes#0 < notes.tar", "bob");
+        Assert.Equal(AsBefore, await _cluster.Exec("bob", "notes", Owners));
         await Mesos.Run("service stop notes --destroy_volumes", "bob");
 
         Task<string> Deploy(string version, string image) => Mesos.Run("service run -", "bob", $$"""
@@ -268,6 +272,8 @@ public sealed class TeamWallTests
         var said = await _cluster.Exec("ada", "pages", "echo hello > data/index; su postgres -c 'cat data/index'; stat -c %a data/");
 
         Assert.Equal("hello\n750", said);
+        const string Write = "chmod 1777 data/; su postgres -c 'touch data/upload' && echo written";
+        Assert.Equal("written", await _cluster.Exec("ada", "pages", Write));
         await Mesos.Run("service stop pages --destroy_volumes", "ada");
     }
 
