@@ -43,7 +43,9 @@ public sealed class WalledCluster : IAsyncLifetime
         Directory.CreateDirectory(Shared).UnixFileMode = (UnixFileMode)0b1_111_111_111;
         var ports = $"--port={_port} --silo_port={FreePorts.Next()} --gateway_port={FreePorts.Next()}";
         _token = (await Mesos.Run($"init --ip=127.0.0.1 {ports} --work_dir=silo")).Split('=')[^1];
-        await Mesos.Start("silo --work_dir=silo");
+
+        // An agent that a test has added and stopped stays out.
+        await Mesos.Start("silo --work_dir=silo --max_machines_out=4");
         await Task.WhenAll(AddAgent(A), AddAgent(B), AddTeam("shop", "ada"), AddTeam("ads", "bob"));
     }
 
