@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using MesosOrleans.Audit;
 using MesosOrleans.Authentication;
 using MesosOrleans.Authorization;
-using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
+using MesosOrleans.Registrar;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Concurrency;
 
@@ -20,13 +20,11 @@ public sealed class TaskGrain(TimeProvider time) : Grain, ITaskGrain, ITaskTimel
 
     public async Task<TaskSummary?> Status()
     {
-        // Asked each time: the framework grain may be a new activation that does not know the watcher.
-        var (framework, task) = TaskKeys.Split(this.GetPrimaryKeyString());
-        var (grain, principal) = (GrainFactory.Framework(framework), Caller.Principal);
-        var found = _task = await grain.FindTask(task, this.AsReference<ITaskGrain>()) ?? _task;
+        var principal = Caller.Principal;
+        var found = await Refresh();
         return found is not null && principal is not null
             && ServiceProvider.GetRequiredService<AuthorizationService>().ViewOf(principal).HidesAny
-            && await grain.AsReference<IInternalFrameworkGrain>().HiddenBy(found, principal) is { } action
+            && await GrainFactory.InternalFramework(found.FrameworkId).HiddenBy(found, principal) is { } action
                 ? throw new NotAuthorizedException($"--acls does not allow {action} for this task to principal {principal}")
                 : found;
     }
@@ -95,21 +93,35 @@ public sealed class TaskGrain(TimeProvider time) : Grain, ITaskGrain, ITaskTimel
 
     async Task<ImmutableArray<TaskEvent>> ITaskTimelineGrain.TimelineFor(string? principal)
     {
-        if ((await Status() ?? await FindInEndedFramework()) is not { } task) return [];
+        var view = ServiceProvider.GetRequiredService<AuthorizationService>().ViewOf(principal);
+        if ((await Status() ?? FindEnded(view.Apply(await GrainFactory.Registrar().Read()))) is not { } task) return [];
         var agent = GrainFactory.InternalSlave(task.SlaveId);
         var events = TimelineRules.Merge(task, await OrElse(agent.ReadTimeline(task.FrameworkId, task.TaskId), []), time.GetUtcNow());
         var all = await OrElse(ServiceProvider.GetRequiredService<ITimelineSource>().Complete(task, events), events);
         var showsOutput = (principal is not null || !ServiceProvider.GetRequiredService<AuthenticationSettings>().Http)
             && ServiceProvider.GetRequiredService<AuthorizationService>().WouldAllow(AclAction.AccessSandboxes, principal, task.User);
         return [.. all.Select(one => showsOutput ? one : new(one.At, one.Kind, one.Message))];
+    }
 
-        async Task<TaskSummary?> FindInEndedFramework()
-        {
-            var (framework, id) = TaskKeys.Split(this.GetPrimaryKeyString());
-            var shown =
-                ServiceProvider.GetRequiredService<AuthorizationService>().ViewOf(principal).Apply(await GrainFactory.Registrar().Read());
-            return shown.Completed.LastOrDefault(one => one.Info.Id == framework)?.CompletedTasks.LastOrDefault(one => one.TaskId == id);
-        }
+    /// <summary>Asks each time, because the framework grain may be a new activation that does not know the watcher.</summary>
+    private async Task<TaskSummary?> Refresh()
+    {
+        var (framework, task) = TaskKeys.Split(this.GetPrimaryKeyString());
+        var changeBefore = _changed;
+        var answer = await GrainFactory.Framework(framework).FindTask(task, this.AsReference<ITaskGrain>());
+
+        // The framework may have ended right after the task, and its last change may have been lost.
+        if (answer is null && _task?.State.IsTerminal() == false) answer = FindEnded(await GrainFactory.Registrar().Read());
+
+        // A change can overtake the answer that was sent before it.
+        if (answer is not null && _changed == changeBefore) _task = answer;
+        return _task;
+    }
+
+    private TaskSummary? FindEnded(RegistryView registry)
+    {
+        var (framework, id) = TaskKeys.Split(this.GetPrimaryKeyString());
+        return registry.Completed.LastOrDefault(one => one.Info.Id == framework)?.CompletedTasks.LastOrDefault(one => one.TaskId == id);
     }
 
     /// <summary>A part that does not answer must not cost the reader the rest.</summary>
