@@ -74,6 +74,7 @@ mesos_need_for_tests() {
     mesos_need_from_conda "$MESOS_ROOT/artifacts/restic" restic 'restic=0.18.*' "whose latest release is tested beside Debian's"
     mesos_need_from_conda "$MESOS_ROOT/artifacts/minio" minio minio-server "which is the S3 server of backups"
     mesos_need "command -v busybox" "of which the tests make images" busybox-static
+    mesos_need "test -x /sbin/mkfs.ext4" "which makes a disk that a team fills" e2fsprogs
 }
 
 # mesos_need_compose_2 FOLDER: Debian 12 has Compose 1 alone, so the second is put into FOLDER and not installed.

@@ -37,6 +37,9 @@ internal sealed class TeamCgroup : IDisposable
         _filtersPorts = Try("kept from others' ports", OpenVersion2);
         if (_filtersPorts) joined.Add(Version2);
 
+        // A former agent may have crashed during a pause.
+        SetPaused(false);
+
         // In version 2, a container's own cgroup lies in the team's.
         Isolators = new(_layout.Version == CgroupVersion.V2 ? isolators : isolators.Add(Membership(joined)));
     }
@@ -77,6 +80,10 @@ internal sealed class TeamCgroup : IDisposable
         // Version 1 refuses a limit below what is in use. The next report tries again.
         if (ControlFileStore.Write(file, bytes) is null) _megabytes = megabytes;
     }
+
+    /// <summary>A paused process can still be killed. Without cgroups v2, nothing happens.</summary>
+    public void SetPaused(bool isPaused) =>
+        _ = ControlFileStore.Write(Path.Combine(_layout.RootOf(Version2), "cgroup.freeze"), isPaused ? "1" : "0");
 
     public void Close(Ranges ports)
     {

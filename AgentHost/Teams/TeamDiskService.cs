@@ -7,12 +7,14 @@ namespace MesosOrleans.AgentHost.Teams;
 /// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskBlame"/>.</summary>
 internal sealed partial class TeamDiskService(
     TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, EndedSandboxes ended, DiskReserve reserve, TeamDiskSettings settings,
-    ContainerRunsService runs, IGarbageCollector collector, TimeProvider time, ILogger<TeamDiskService> log) : BackgroundService
+    DiskBrakeService brake, ContainerRunsService runs, IGarbageCollector collector, TimeProvider time, ILogger<TeamDiskService> log)
+    : BackgroundService
 {
     private readonly Lock _gate = new();
     private readonly DiskPressure _pressure = new();
     private (long At, decimal Used)? _lastLook;
     private decimal _excused;
+    private DiskExcess? _killed;
 
     /// <summary>The used part of the disk, without what its largest team takes unasked.</summary>
     public decimal UsedByOthers()
@@ -30,24 +32,36 @@ internal sealed partial class TeamDiskService(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Math.Min(1, settings.Interval.TotalSeconds)), time);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
+        var tick = TimeSpan.FromSeconds(Math.Min(1, settings.Interval.TotalSeconds));
+        while (true)
         {
+            var isUrgent = await brake.WaitForAlarm(tick, stoppingToken) || brake.Paused.Count > 0;
+            if (!isUrgent && !teams.Running.Any() && teams.Ended.IsEmpty && volumes.Stopped is null) continue;
+
             // A large sandbox may take seconds to measure.
-            if (teams.Running.Any() || !teams.Ended.IsEmpty || volumes.Stopped is not null)
-                await Task.Factory.StartNew(TryLook, stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            await Task.Factory.StartNew(() => TryLook(isUrgent), stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
     }
 
-    private void TryLook()
+    private void TryLook(bool isUrgent)
     {
-        try
+        lock (_gate)
         {
-            UsedByOthers();
-        }
-        catch (IOException e)
-        {
-            LogNotMeasured(log, e.Message);
+            var paused = brake.Paused;
+            var killedBefore = _killed?.Container;
+            if (isUrgent || paused.Count > 0) _lastLook = null;
+            try
+            {
+                UsedByOthers();
+            }
+            catch (IOException e)
+            {
+                LogNotMeasured(log, e.Message);
+            }
+
+            // A container would write on while its kill is under way, so its team waits for one more look.
+            var waiting = _killed?.Container != killedBefore ? _killed?.Team : null;
+            foreach (var team in paused.Where(team => team != waiting)) brake.Resume(team);
         }
     }
 
@@ -63,6 +77,7 @@ internal sealed partial class TeamDiskService(
             collector.Schedule(sandbox, DateTimeOffset.UnixEpoch);
 
         volumes.Stopped = blame.Stopped;
+        _killed = blame.Killed;
         UseReserve(blame, disk);
         if (blame.Killed is { Container: { } container } killed)
         {

@@ -27,6 +27,7 @@ internal static class TeamHosting
             .AddSingleton<DiskReserve>().AddSingleton<TeamVolumes>()
             .AddSingleton<IContainerAttachment>(given => given.GetRequiredService<TeamVolumes>())
             .AddSingleton(disk).AddSingleton<TeamDiskMeter>().AddSingleton<EndedSandboxes>().AddSingleton<TeamDiskService>()
+            .AddSingleton<DiskBrakeService>().AddHostedService(given => given.GetRequiredService<DiskBrakeService>())
             .AddHostedService(given => given.GetRequiredService<TeamDiskService>()).AddHostedService<TeamMemoryService>();
     }
 

@@ -148,6 +148,11 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         lock (_gate) return _cgroups[container.Mark.Cgroup].ProcessesOf(container.Id);
     }
 
+    public void SetPaused(string name, bool isPaused)
+    {
+        lock (_gate) _cgroups[name].SetPaused(isPaused);
+    }
+
     /// <summary>The kernel's kill for memory names only the container's own limit.</summary>
     public string? AddQuota(ContainerId id, string? message)
     {

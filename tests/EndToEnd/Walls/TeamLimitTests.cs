@@ -231,6 +231,29 @@ public sealed class TeamLimitTests
         long MegabytesToFill() => (new DriveInfo($"{Mesos.Folder}/{C}").AvailableFreeSpace >> 20) - 12;
     }
 
+    [Theory, InlineData("127.0.0.6", ""), InlineData("127.0.0.7", InImage), Trait("Category", "Long")]
+    public async Task A_fast_writer_is_paused_before_another_teams_write_fails(string host, string fields)
+    {
+        var folder = $"{Mesos.Folder}/{host}";
+        using var disk = SmallDisk.Ext4(folder, megabytes: 2000);
+        await _cluster.AddAgent(host, "--gc_disk_headroom=0.3");
+        const string Syncs = "while dd if=/dev/zero of=new bs=64k count=1 conv=fsync status=none; do rm new; done";
+        await Mesos.Run("service run -", "ada", $"{{id: syncs, cpus: 0.1, mem: 64, {On(host)}, cmd: '{Syncs}'}}");
+        var tasks = await Mesos.Tasks("syncs", "ada");
+
+        // The many files make the agent slow to measure.
+        const string Fill = "seq 50000 | xargs touch; dd if=/dev/zero of=big bs=1M; exec sleep 100000";
+        var filler = await Mesos.Try("job run -", "bob", $"{{id: fills, cpus: 1, mem: 2048, {On(host)}, {fields} cmd: '{Fill}'}}");
+
+        Assert.Contains("above its disk and volumes", filler.Errors, StringComparison.Ordinal);
+        Assert.Contains("writes fast, and pauses", _cluster.LogOf(host), StringComparison.Ordinal);
+        Assert.DoesNotContain("No space left", await Mesos.Run("logs fills --stderr", "bob"), StringComparison.Ordinal);
+        Assert.Equal(tasks, await Mesos.Tasks("syncs", "ada"));
+        await Mesos.Run("job run -", "bob", $"{{id: fills, cpus: 0.1, mem: 32, {On(host)}, cmd: echo resumed}}");
+        await Stop("ada", "syncs");
+        await _cluster.StopAgent(host);
+    }
+
     private static string Take(int megabytes) => $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); print(\"held\")'";
 
     private Task<string> Stop(string user, string service) => Mesos.Run($"service stop {service}", user);

@@ -45,7 +45,7 @@ public sealed class WalledCluster : IAsyncLifetime
         _token = (await Mesos.Run($"init --ip=127.0.0.1 {ports} --work_dir=silo")).Split('=')[^1];
 
         // An agent that a test has added and stopped stays out.
-        await Mesos.Start("silo --work_dir=silo --max_machines_out=4");
+        await Mesos.Start("silo --work_dir=silo --max_machines_out=6");
         await Task.WhenAll(AddAgent(A), AddAgent(B), AddTeam("shop", "ada"), AddTeam("ads", "bob"));
     }
 
@@ -72,6 +72,8 @@ public sealed class WalledCluster : IAsyncLifetime
     public static string Quote(string text) => JsonValue.Create(text).ToJsonString();
 
     public static string On(string host) => $"constraints: [[hostname, IS, '{host}']]";
+
+    public string LogOf(string host) => _agents[host].Program.Output;
 
     public async Task RestartAgent(string host)
     {

@@ -1,0 +1,41 @@
+using MesosOrleans.AgentHost.Teams;
+using Xunit;
+
+namespace MesosOrleans.Tests.Unit.AgentHost;
+
+public sealed class DiskBrakeTests
+{
+    private const long Megabyte = 1 << 20, Headroom = 1000 * Megabyte;
+
+    private readonly DiskBrake _brake = new();
+
+    [Fact]
+    public void It_acts_at_half_the_headroom_and_each_time_that_the_rest_has_halved() =>
+        Assert.Equal([499, 248, 100, 49], Reached(9000, 600, 500, 499, 400, 250, 248, 248, 100, 51, 49));
+
+    [Fact]
+    public void Freed_room_raises_the_level_again() => Assert.Equal([10, 400], Reached(9000, 10, 9000, 400));
+
+    [Fact]
+    public void A_disk_that_stays_full_is_not_watched_closely()
+    {
+        Assert.Equal([1], Reached(9000, 1, 0, 0));
+        Assert.Equal(TimeSpan.FromSeconds(1), _brake.WaitAt(0));
+    }
+
+    [Fact]
+    public void It_looks_sooner_near_the_level()
+    {
+        Reached(9000);
+
+        Assert.Equal(TimeSpan.FromSeconds(1), _brake.WaitAt(9000 * Megabyte));
+        Assert.InRange(_brake.WaitAt(900 * Megabyte).TotalMilliseconds, 100, 110);
+        Assert.Equal(TimeSpan.FromMilliseconds(2), _brake.WaitAt(501 * Megabyte));
+    }
+
+    [Theory, InlineData(300, 15, true), InlineData(20, 1, true), InlineData(20, 15, false), InlineData(0, 0, false)]
+    public void Only_a_team_that_would_soon_take_the_rest_pauses(long megabytes, int seconds, bool pauses) =>
+        Assert.Equal(pauses, DiskBrake.IsTooFast(megabytes * Megabyte, TimeSpan.FromSeconds(seconds), free: 499 * Megabyte));
+
+    private long[] Reached(params long[] megabytes) => [.. megabytes.Where(free => _brake.Note(free * Megabyte, Headroom))];
+}
