@@ -58,13 +58,16 @@ internal static class TeamCommands
         [
             $"Team:      {team.Name}",
             $"Unix user: {team.UnixUser}, with the IDs from {team.FirstId}",
-            $"Members:   {ListOf(team.Members.Concat(team.Groups.Select(group => $"the group {group}")))}",
+            MembersOf(team),
             RightsOf(team),
             $"Memory:    {team.UsedMem:0} MB in use",
         ];
-        var children = team.Children.Select(role => Describe(role, ["", $"Role:      {role.Name}", RightsOf(role)]));
+        var children = team.Children.Select(role => Describe(role, ["", $"Role:      {role.Name}", MembersOf(role), RightsOf(role)]));
         return Describe(team, lines) + string.Concat(children);
     }
+
+    private static string MembersOf(TeamAnswer team) =>
+        $"Members:   {ListOf(team.Members.Concat(team.Groups.Select(group => $"the group {group}")))}";
 
     private static string RightsOf(TeamAnswer team) => $"Rights:    {ListOf(team.DescribeRights())}";
 

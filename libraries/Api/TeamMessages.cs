@@ -33,7 +33,7 @@ internal sealed record TeamAnswer(string Name, string UnixUser, uint FirstId)
     /// <summary>The megabytes that its tasks really use.</summary>
     public required double UsedMem { get; init; }
 
-    /// <summary>The roles below the team's that have a quota, a grant or work, each with only its own.</summary>
+    /// <summary>The roles below the team's that have a member, a quota, a grant or work, each with only its own.</summary>
     public TeamAnswer[] Children { get; init; } = [];
 
     /// <summary>The grants in words, or none.</summary>

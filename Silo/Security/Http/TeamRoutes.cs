@@ -25,6 +25,8 @@ internal sealed class TeamRoutes(
             ("GET", [var name]) => ApiRequest.Json(await Describe(await store.Refresh(), name)),
             ("POST", []) => ApiRequest.Json(await Add(await request.Http.ReadBody<TeamRequest>())),
             ("DELETE", [var name]) => ApiRequest.Json(await Remove(name)),
+            ("GET" or "DELETE", [var name, _, ..]) => throw new ApiException(
+                422, $"'{string.Join('/', request.Parts)}' is not a top-level role: its team is '{name}'"),
             _ => throw request.NoRoute(),
         };
     }
@@ -122,7 +124,9 @@ internal sealed class TeamRoutes(
         var ofQueue = request.Service<Registrar.RecordCodec>().GetAll(queue, QueueGrant.Kind);
         var usage = await grains.InternalAllocator().ReadUsage();
         var granted = grants.OfPorts.Select(grant => grant.Role).Concat(grants.OfPrivileges.Select(grant => grant.Role));
-        var roles = granted.Union(ofQueue.Keys).Union(usage.Roles.Keys).Order(StringComparer.Ordinal).ToList();
+        var signOnGroups = view.State.SignOn?.Groups ?? [];
+        var held = view.Users.SelectMany(user => user.Roles).Concat(signOnGroups.SelectMany(group => group.Roles));
+        var roles = granted.Union(held).Union(ofQueue.Keys).Union(usage.Roles.Keys).Order(StringComparer.Ordinal).ToList();
         return [.. teams.OrderBy(team => team.Name, StringComparer.Ordinal).Select(WithChildren)];
 
         TeamAnswer WithChildren(StoredTeam team)
@@ -135,10 +139,11 @@ internal sealed class TeamRoutes(
         {
             var used = usage.Roles.GetValueOrDefault(role);
             var published = grants.OfPorts.Where(grant => grant.Role == role).ToList();
-            var groups = (view.State.SignOn?.Groups ?? []).Where(group => team.Includes(group.Roles, group.UnixUsers));
+            var ofRole = team with { Name = role };
+            var groups = signOnGroups.Where(group => ofRole.Includes(group.Roles, group.UnixUsers));
             return new(role, team.UnixUser, view.Teams[team.UnixUser].FirstId)
             {
-                Members = [.. view.Users.Where(user => team.Includes(user.Roles, user.UnixUsers)).Select(user => user.Name)],
+                Members = [.. view.Users.Where(user => ofRole.Includes(user.Roles, user.UnixUsers)).Select(user => user.Name)],
                 Groups = [.. groups.Select(group => group.Name)],
                 Privileges = [.. grants.OfPrivileges.Where(grant => grant.Role == role).SelectMany(grant => grant.Privileges)],
                 Ports = [.. published.SelectMany(grant => grant.Ports)],
