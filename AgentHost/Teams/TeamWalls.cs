@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Containerizers;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.FileTrees;
+using MesosOrleans.Linux;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Teams;
@@ -28,7 +29,13 @@ internal sealed class TeamWalls(string workDirectory, ImmutableArray<string> sha
         // The volume of a MOUNT disk is the disk's root.
         var own = WritableVolumesOf(spec).Concat(spec.KeptPaths).Select(Volumes.Mounts.RealPath);
         var disks = new DiskRootsFile(workDirectory).Read().Where(Directory.Exists).Except(own);
-        return walls with { Kept = kept, Hidden = [workDirectory, .. disks], Parent = spec.ParentProcess };
+        return walls with
+        {
+            Kept = kept,
+            Hidden = [workDirectory, .. disks],
+            Borrowed = [.. BorrowedBy(spec, ids)],
+            Parent = spec.ParentProcess,
+        };
     }
 
     private static int? OomScoreOf(ContainerSpec spec) => spec.Limits.Mem > ResourceLimits.Request(spec.Resources, "mem")
@@ -44,10 +51,37 @@ internal sealed class TeamWalls(string workDirectory, ImmutableArray<string> sha
     {
         // The sandboxes of nested containers lie beside their executor's.
         var sandbox = spec.HasExecutor ? Path.GetDirectoryName(spec.Directory)! : spec.Directory;
-        string[] roots = [VolumeLink.Root(workDirectory), VolumeLink.SharedRoot(workDirectory), VolumeLink.ExternalRoot(workDirectory)];
-        var attachments = roots.Select(root => Path.Combine(root, spec.Id.Value));
         var runsOurPrograms = spec.HasExecutor || spec.Parent is not null;
         string[] programs = runsOurPrograms ? [Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory)] : [];
-        return [sandbox, .. attachments, .. WritableVolumesOf(spec), .. programs, .. spec.KeptPaths];
+        return [sandbox, .. AttachmentFoldersOf(spec), .. WritableVolumesOf(spec), .. programs, .. spec.KeptPaths];
+    }
+
+    private IEnumerable<string> AttachmentFoldersOf(ContainerSpec spec)
+    {
+        string[] roots = [VolumeLink.Root(workDirectory), VolumeLink.SharedRoot(workDirectory), VolumeLink.ExternalRoot(workDirectory)];
+        return roots.Select(root => Path.Combine(root, spec.Id.Value));
+    }
+
+    /// <summary>A volume that the task shares with an image, in a pod or a project, stays with the image's user.</summary>
+    private IEnumerable<(uint UserId, uint GroupId, string Path)> BorrowedBy(ContainerSpec spec, TeamIds ids)
+    {
+        // These only keep a volume for the tasks that use it.
+        if (spec.RunsGroups || spec.Setup is { IsHolder: true }) yield break;
+
+        var volumes = AttachmentFoldersOf(spec).Where(Directory.Exists).SelectMany(Directory.GetFileSystemEntries);
+        foreach (var volume in volumes)
+        {
+            var path = volume;
+            var status = FileStatusStore.Behind(path);
+            if (status?.UserId == ids.UserId && spec.Setup is { Mounts.IsEmpty: false })
+            {
+                path = Path.Combine(volume, SharedMount.DataDirectory);
+                status = FileStatusStore.Of(path);
+            }
+
+            if (status is not { Kind: FileKind.Directory } top || !TeamIds.IsInRange(top.UserId, ids.FirstId)) continue;
+
+            yield return (top.UserId, TeamIds.IsInRange(top.GroupId, ids.FirstId) ? top.GroupId : ids.GroupId, path);
+        }
     }
 }

@@ -125,6 +125,7 @@ internal sealed unsafe class Inside(LauncherArguments arguments)
             // The walls and /proc come first, so that no volume can show what they hide.
             const nuint Inert = Native.NoSetId | Native.NoDevices | Native.NoExecute;
             if (arguments.PidNamespace && !MountCalls.TryMount("proc", "/proc", Inert, "proc")) return "cannot mount /proc";
+            foreach (var volume in arguments.Borrowed) volume.Mount(User);
             if (arguments.Volumes.Count > 0) new TaskVolumes(User).Mount(arguments.Volumes);
             if (arguments.FirstId > 0)
                 _userNamespace = UserNamespace.CreateForUser(new(User.UserId, User.GroupId, (uint)arguments.FirstId, User.Groups));

@@ -10,7 +10,7 @@ internal sealed class LauncherArguments
         + "[--rotate=BYTES:FILES,BYTES:FILES] [--exec [--enter=PID] [--terminal=DEVICE] [--directory=DIR] [--relay]] [--oom-score=N] "
         + "[--network=FILE --hostname=NAME] "
         + "[--volume=SOURCE --at=TARGET [--read-only] [--nested]]... "
-        + "[--walls [--hide=DIR]... [--keep=DIR]... [--parent=PID] [--first-id=N]] "
+        + "[--walls [--hide=DIR]... [--keep=DIR]... [--borrow=UID:GID:DIR]... [--parent=PID] [--first-id=N]] "
         + "[--pid-namespace] [--mount=SOURCE:TARGET]... [--goes-on] [--argv0=NAME] [--helper=PATH] -- ARGV...\n"
         + "Variables of the command's environment come with an underscore before their names.";
 
@@ -44,6 +44,8 @@ internal sealed class LauncherArguments
     /// <summary>What <see cref="TaskWalls"/> covers, and what it leaves.</summary>
     public List<string> Hidden { get; } = [];
     public List<string> Kept { get; } = [];
+
+    public List<BorrowedVolume> Borrowed { get; } = [];
 
     /// <summary>The inner process of the container whose IPC namespace and temporary directories the command shares; 0 for none.</summary>
     public int Parent { get; private set; }
@@ -156,6 +158,7 @@ internal sealed class LauncherArguments
             case "--walls": HasWalls = true; PidNamespace = true; return equals < 0;
             case "--hide": Hidden.Add(value); return value.Length > 0;
             case "--keep": Kept.Add(value); return value.Length > 0;
+            case "--borrow": return TakeBorrowed(value);
             case "--parent": return TakeNumber(value, n => Parent = n);
             case "--first-id": return TakeNumber(value, n => FirstId = n);
             case "--argv0": Argv0 = value; return equals >= 0;
@@ -163,6 +166,14 @@ internal sealed class LauncherArguments
             case "--goes-on": GoesOn = true; return equals < 0;
             default: return false;
         }
+    }
+
+    private bool TakeBorrowed(string value)
+    {
+        if (BorrowedVolume.Parse(value) is not { } volume) return false;
+
+        Borrowed.Add(volume);
+        return true;
     }
 
     private bool ChangeLastVolume(Func<TaskVolume, TaskVolume> change)

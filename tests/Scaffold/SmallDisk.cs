@@ -13,6 +13,21 @@ public sealed class SmallDisk : IDisposable
         Run("mount", "-t", type, "-o", $"size={megabytes}m,nr_inodes={inodes},mode=755", "tmpfs", _path);
     }
 
+    private SmallDisk(string path, string image)
+    {
+        _path = Directory.CreateDirectory(path).FullName;
+        Run("mount", "-o", "loop", image, _path);
+        File.Delete(image);
+    }
+
+    /// <summary>A disk on a sparse file, which keeps a twentieth of its blocks for root.</summary>
+    public static SmallDisk Ext4(string path, int megabytes)
+    {
+        var image = path + ".image";
+        Run("/sbin/mkfs.ext4", "-q", image, $"{megabytes}M");
+        return new(path, image);
+    }
+
     /// <summary>Uses up all blocks, or all inodes, with files in a directory on this disk.</summary>
     public void Fill(string directory, bool inodes)
     {

@@ -15,6 +15,9 @@ internal sealed record LaunchWalls
     /// <summary>Directories that stay, although they lie in a hidden or a temporary one.</summary>
     public ImmutableArray<string> Kept { get; init; } = [];
 
+    /// <summary>Volumes of the users of the team's images. The command has these users' rights in them.</summary>
+    public ImmutableArray<(uint UserId, uint GroupId, string Path)> Borrowed { get; init; } = [];
+
     public ImmutableArray<(string Copy, string Original)> AccountFiles { get; init; } = [];
 
     /// <summary>The inner process of the container whose IPC namespace and temporary directories the command shares.</summary>
@@ -35,6 +38,7 @@ internal sealed record LaunchWalls
         yield return "--walls";
         foreach (var path in Hidden) yield return $"--hide={path}";
         foreach (var path in Kept) yield return $"--keep={path}";
+        foreach (var (user, group, path) in Borrowed) yield return $"--borrow={user}:{group}:{path}";
         foreach (var (copy, original) in AccountFiles) yield return $"--mount={copy}:{original}";
         if (OomScore is { } score) yield return $"--oom-score={score}";
         if (UserNamespace is { } ids) yield return $"--first-id={ids.FirstId}";

@@ -3,7 +3,20 @@ using System.Text;
 namespace MesosOrleans.Linux;
 
 /// <summary>One line of a user namespace's map of user or group IDs.</summary>
-internal readonly record struct IdExtent(uint Inside, uint Outside, uint Count);
+internal readonly record struct IdExtent(uint Inside, uint Outside, uint Count)
+{
+    /// <summary>A map in which two IDs change places, and all others stay.</summary>
+    public static List<IdExtent> Swap(uint one, uint other)
+    {
+        if (one == other) return [new(0, 0, uint.MaxValue)];
+
+        var (low, high) = (Math.Min(one, other), Math.Max(one, other));
+        List<IdExtent> map = [Kept(0, low), new(low, high, 1), Kept(low + 1, high), new(high, low, 1), Kept(high + 1, uint.MaxValue)];
+        return map.FindAll(extent => extent.Count > 0);
+
+        static IdExtent Kept(uint first, uint end) => new(first, first, end - first);
+    }
+}
 
 /// <summary>
 /// The IDs of a team's user namespace. Root inside is the team's Unix user, and IDs 1 to 65,534 lie in a range that the cluster has

@@ -17,7 +17,10 @@ internal static unsafe partial class UserNamespace
 
     /// <summary>Returns a descriptor of a new namespace, which only root may enter. The caller must be root.</summary>
     /// <exception cref="IOException">The kernel refuses.</exception>
-    public static int Create(TeamIds ids) => Open(CloneZombie(), ids);
+    public static int Create(TeamIds ids) => Create(ids.UserMap, ids.GroupMap);
+
+    /// <summary>The same for any maps, as those of a mount.</summary>
+    public static int Create(List<IdExtent> users, List<IdExtent> groups) => Open(CloneZombie(), users, groups);
 
     /// <summary>The same for a namespace that the team's user may enter too.</summary>
     public static int CreateForUser(TeamIds ids)
@@ -36,7 +39,7 @@ internal static unsafe partial class UserNamespace
             _ = Native.setresuid(Unchanged, 0, Unchanged);
         }
 
-        return Open(child, ids);
+        return Open(child, ids.UserMap, ids.GroupMap);
     }
 
     private static int CloneZombie()
@@ -50,12 +53,12 @@ internal static unsafe partial class UserNamespace
         return Descriptors.Checked(child, "cannot make a user namespace; check the sysctl user.max_user_namespaces");
     }
 
-    private static int Open(int child, TeamIds ids)
+    private static int Open(int child, List<IdExtent> users, List<IdExtent> groups)
     {
         try
         {
-            WriteMap("/proc/" + child + "/uid_map", ids.UserMap);
-            WriteMap("/proc/" + child + "/gid_map", ids.GroupMap);
+            WriteMap("/proc/" + child + "/uid_map", users);
+            WriteMap("/proc/" + child + "/gid_map", groups);
             return Descriptors.Checked(Native.Open("/proc/" + child + "/ns/user", 0), "cannot open the user namespace");
         }
         finally

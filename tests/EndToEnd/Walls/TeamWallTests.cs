@@ -217,15 +217,35 @@ public sealed class TeamWallTests
             + "volumeMounts: [{name: data, mountPath: data}], exec: {command: {shell: exec sleep 100000} }";
         const string Db = $"{{name: db, image: {{kind: DOCKER, id: '{Image}'}}, {Common} }}", Side = $"{{name: side, {Common} }}";
         await Deploy(Db);
-        await _cluster.Exec("ada", "mixed --container=db", "mkdir -p data/pg; chown 999:999 data/pg");
+        await _cluster.Exec("ada", "mixed --container=db", "mkdir -p data/pg; chown 999:999 data/ data/pg; chmod 700 data/ data/pg");
 
         await Deploy($"{Side}, {Db}");
 
-        Assert.Equal("999:999", await _cluster.Exec("ada", "mixed --container=db", "stat -c %u:%g data/pg"));
+        await _cluster.Exec("ada", "mixed --container=side", "touch data/pg/dump");
+        Assert.Equal("999:999\n999:999", await _cluster.Exec("ada", "mixed --container=db", "stat -c %u:%g data/pg data/pg/dump"));
         await Mesos.Run("service stop mixed --destroy_volumes", "ada");
 
         Task<string> Deploy(string containers) => Mesos.Run(
             "service run -", "ada", $"{{id: mixed, volumes: [{{name: data, persistent: {{size: 16}} }}], containers: [{containers}]}}");
+    }
+
+    [Fact]
+    public async Task A_task_without_an_image_uses_a_projects_volume_as_the_images_user()
+    {
+        const string Common = "cpus: 0.1, mem: 32, cmd: exec sleep 100000, taskKillGracePeriodSeconds: 0";
+        const string Db = $"{{id: db, {Common}, user: postgres, {InImage} mounts: [{{volume: files, path: /data}}]}}";
+        const string Dump = $"{{id: dump, {Common}, mounts: [{{volume: files, path: data}}, {{volume: files, path: seen, mode: RO}}]}}";
+        await Deploy(Db);
+        await _cluster.Exec("ada", "lent/db", "chmod 700 /data; umask 77; echo rows > /data/table");
+
+        await Deploy($"{Db}, {Dump}");
+
+        Assert.Equal("rows", await _cluster.Exec("ada", "lent/dump", "umask 77; cp data/table data/copy; ! touch seen/x; cat seen/table"));
+        Assert.Equal("999\n999\nrows", await _cluster.Exec("ada", "lent/db", "cd /data; stat -c %u table copy; cat copy"));
+        await Mesos.Run("service stop --group lent --destroy_volumes", "ada");
+
+        Task<string> Deploy(string apps) =>
+            Mesos.Run("service run -", "ada", $"{{id: lent, volumes: [{{id: files, size: 16}}], apps: [{apps}]}}");
     }
 
     [Fact]
@@ -390,6 +410,7 @@ public sealed class TeamWallTests
         await Mesos.Run("user add fay --team=lab");
         await Mesos.Run("publish allow lab --ports=5432");
         await Mesos.Run("quota set lab/test --limit='mem:128'");
+        await Mesos.Run("user add gus --roles=lab/test --unix_users=daemon");
         await File.WriteAllTextAsync($"{_cluster.Shared}/input", "fetched\n");
 
         Assert.Equal("daemon", await Mesos.Run("execute --name=who --command='id -un'", "eve"));
@@ -397,7 +418,8 @@ public sealed class TeamWallTests
         Assert.Equal("fetched", await _cluster.Job("ada", "fetcher", "cat input", fetch));
         var shown = await Mesos.Run("team show lab", "eve");
         Assert.Matches("(?s)Unix user: daemon.*Members: +eve, fay\nRights: +ports 5432\n.*mem +- +512", shown);
-        Assert.Matches("(?s)Role: +lab/test\n.*mem +- +128", shown);
+        Assert.Matches("(?s)Role: +lab/test\nMembers: +gus\n.*mem +- +128", shown);
+        await Mesos.Refused("its team is 'lab'", "team show lab/test", "eve");
         Assert.Equal(["lab"], (await Mesos.Json("team list", "eve")).AsArray().Select(team => (string?)team!["name"]));
         await Mesos.Refused("does not exist", "team show shop", "eve");
         await Mesos.Refused("first remove or update eve, fay", "team remove lab");
