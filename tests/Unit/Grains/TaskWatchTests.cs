@@ -1,10 +1,9 @@
 using MesosOrleans.Frameworks;
 using MesosOrleans.Protocol;
-using MesosOrleans.Sessions;
 using MesosOrleans.Slaves;
 using MesosOrleans.Tasks;
+using MesosOrleans.Tests.Unit.Sessions;
 using MesosOrleans.Tests.Unit.Slaves;
-using Orleans.Core.Internal;
 using Xunit;
 
 namespace MesosOrleans.Tests.Unit.Grains;
@@ -19,7 +18,6 @@ public sealed class TaskWatchTests : IAsyncLifetime, IIncomingGrainCallFilter
     private OneSilo _silo = null!;
     private IFrameworkGrain _framework = null!;
     private ITaskGrain _task = null!;
-    private Epoch _epoch;
 
     public async ValueTask InitializeAsync()
     {
@@ -29,18 +27,15 @@ public sealed class TaskWatchTests : IAsyncLifetime, IIncomingGrainCallFilter
         var id = await grains.Registrar().AddFramework();
         var running = ASlave.Shown(id, "t");
         (_framework, _task) = (grains.Framework(id), grains.Task(id, running.TaskId));
-        var subscription = new SchedulerSubscription { Info = ASlave.Framework(id), Scheduler = Guid.NewGuid(), First = true };
-        _epoch = (await _framework.Subscribe(subscription, grains.CreateObjectReference<ISchedulerObserver>(_scheduler))).Epoch;
+        var lasting = ASlave.Framework(id) with { FailoverTimeout = 1e6 };
+        var subscription = new SchedulerSubscription { Info = lasting, Scheduler = Guid.NewGuid(), First = true };
+        await _framework.Subscribe(subscription, grains.CreateObjectReference<ISchedulerObserver>(_scheduler));
 
         var info = ASlave.Info() with { Id = (await grains.Registrar().Admit(Guid.NewGuid(), ASlave.Info())).SlaveId };
         var slave = grains.Slave(info.Id!.Value);
         var registration = new AgentRegistration { Info = info, Number = 1, Tasks = [running] };
         await slave.Confirm((await slave.Register(registration, grains.CreateObjectReference<IAgentObserver>(_agent))).Epoch);
-        await _silo.WakesUntil("the task runs", async () =>
-        {
-            _silo.Time.Advance(TimeSpan.FromMilliseconds(500));
-            return (await _task.Status())?.State == TaskState.Running;
-        });
+        await TimePassesUntil("the task runs", async () => (await _task.Status().Soon())?.State == TaskState.Running);
     }
 
     public ValueTask DisposeAsync() => _silo.DisposeAsync();
@@ -50,18 +45,18 @@ public sealed class TaskWatchTests : IAsyncLifetime, IIncomingGrainCallFilter
     {
         _endOvertakesAnswer = true;
 
-        Assert.Equal(TaskState.Killed, (await _task.Status())?.State);
+        Assert.Equal(TaskState.Killed, (await _task.Status().Soon())?.State);
     }
 
     [Fact]
     public async Task A_lost_end_is_found_after_the_framework_has_gone()
     {
         _losesChanges = true;
-        await _framework.Teardown(_epoch);
-        await _framework.AsReference<IGrainManagementExtension>().DeactivateOnIdle();
-        await _silo.WakesUntil("the framework's grain is new", async () => await _framework.FindTask(new TaskId("t"), null) is null);
+        var end = _framework.Shutdown(asker: null);
+        await TimePassesUntil("the framework has ended", () => Task.FromResult(end.IsCompleted));
+        await TimePassesUntil("its grain has gone", async () => await _framework.FindTask(new TaskId("t"), null).Soon() is null);
 
-        Assert.Equal(TaskState.Killed, (await _task.Status())?.State);
+        Assert.Equal(TaskState.Killed, (await _task.Status().Soon())?.State);
     }
 
     async Task IIncomingGrainCallFilter.Invoke(IIncomingGrainCallContext context)
@@ -72,4 +67,10 @@ public sealed class TaskWatchTests : IAsyncLifetime, IIncomingGrainCallFilter
         if (_endOvertakesAnswer && context is { Grain: FrameworkGrain, Result: TaskSummary answer })
             await _task.Changed(answer with { State = TaskState.Killed });
     }
+
+    private Task TimePassesUntil(string expected, Func<Task<bool>> condition) => _silo.WakesUntil(expected, () =>
+    {
+        _silo.Time.Advance(TimeSpan.FromMilliseconds(100));
+        return condition();
+    }).Soon();
 }
