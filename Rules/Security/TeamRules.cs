@@ -8,6 +8,7 @@ internal static class TeamRules
 {
     public const string UserPrefix = "team-";
 
+    private const string Nobody = "nobody";
     private const int RangeBits = 16;
 
     /// <summary>By default, neither useradd, systemd nor SSSD assigns IDs in these ranges, and none has the sign bit.</summary>
@@ -34,6 +35,8 @@ internal static class TeamRules
         var adopted = unixUser ?? ofMembers.FirstOrDefault() ?? former?.UnixUser;
         var user = adopted ?? UserPrefix + name;
         if (user == ProcessRequest.Root) return Conflict("A team cannot run as root: name another user with --unix_user");
+        if (unixUser == Nobody && !ofMembers.Contains(Nobody))
+            return Conflict($"Work without a user runs as {Nobody}, so the team could read it: name another user with --unix_user");
 
         if (state.Teams.FirstOrDefault(team => !team.IsRemoved && team.UnixUser == user) is { } other)
         {
@@ -55,7 +58,7 @@ internal static class TeamRules
 
     public static Decision<AccessState> Remove(AccessState state, StoredTeam team, DateTimeOffset now)
     {
-        var members = Rights(state).Where(one => team.Includes(one.Roles, one.UnixUsers)).Select(one => one.Name).ToList();
+        var members = Rights(state).Where(one => team.Includes(TopLevelOf(one.Roles), one.UnixUsers)).Select(one => one.Name).ToList();
         if (members is [_, ..]) return Conflict($"Team '{team.Name}' has members: first remove or update {string.Join(", ", members)}");
 
         var removed = team with { IsRemoved = true, Revision = AccessRules.NextRevision(team.Revision, now) };
@@ -102,6 +105,8 @@ internal static class TeamRules
     private static IEnumerable<(string Name, string[] Roles, string[] UnixUsers)> Rights(AccessState state) =>
         state.Users.Select(user => (user.Name, user.Roles, user.UnixUsers))
             .Concat((state.SignOn?.Groups ?? []).Select(group => (group.Name, group.Roles, group.UnixUsers)));
+
+    private static string[] TopLevelOf(string[] roles) => Array.ConvertAll(roles, role => role.Split('/')[0]);
 
     private static AccessRefusal Conflict(string message) => new(RefusalCause.Conflict, message);
 }

@@ -54,8 +54,10 @@ public sealed class SignOnTests(WatchedCluster watched) : IAsyncDisposable
         await ada.Go("/ui/users");
         await ada.Reads("manage_access");
         await _mesos.Run("team add shop --limit=mem:2048");
+        await _mesos.Run("quota set shop/test --limit=mem:512");
         await ada.Go("/ui/teams");
         await ada.Reads("/teams/shop");
+        await ada.Reads("shop/test");
         await ada.Picture("teams");
         await AnOperatorSeesTheUsers();
         Assert.Matches("sso/ada .* single sign-on", await _mesos.Run("audit"));
