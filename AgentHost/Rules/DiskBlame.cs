@@ -12,29 +12,30 @@ internal sealed record DiskExcess(string Team, ContainerId? Container, string? S
     /// <summary>The part of an ended sandbox that lay within its task's <c>disk</c>.</summary>
     public long Asked { get; init; }
 
+    /// <summary>What a running container has outside its volumes.</summary>
+    public long Own { get; init; }
+
     /// <summary>This is the sum of ended sandboxes that are too many to name. They are named once the larger ones have gone.</summary>
     public bool IsUnlisted { get; init; }
 }
 
-/// <summary>Makes a filling disk cost the team that takes most of it without having asked, before it costs any other.</summary>
+/// <summary>What a filling disk costs one team.</summary>
+/// <param name="Team">The name of its cgroup.</param>
 /// <param name="Deleted">Ended sandboxes that go now.</param>
-/// <param name="Stopped">The team that must write no more, or null.</param>
+/// <param name="IsStopped">The team must write no more.</param>
 /// <param name="Killed">Its container that ends now, or null.</param>
 /// <param name="Excused">The bytes that do not count when the age of all sandboxes is limited.</param>
-internal sealed record DiskBlame(IReadOnlyList<string> Deleted, string? Stopped, DiskExcess? Killed, long Excused)
+internal sealed record DiskBlame(string Team, IReadOnlyList<string> Deleted, bool IsStopped, DiskExcess? Killed, long Excused)
 {
-    /// <param name="excesses">Of all teams.</param>
-    /// <param name="free">The disk's free bytes.</param>
+    public bool FreesRoom => Deleted is not [] || Killed is not null;
+
+    /// <param name="team">What it takes.</param>
+    /// <param name="free">The disk's free bytes, to which those of the deleted sandboxes are added.</param>
     /// <param name="headroom">The bytes that should stay free.</param>
-    public static DiskBlame Of(IEnumerable<DiskExcess> excesses, long free, long headroom)
+    /// <param name="floor">No task ends for fewer bytes.</param>
+    public static DiskBlame Of(IGrouping<string, DiskExcess> team, ref long free, long headroom, long floor)
     {
-        var largest = excesses.GroupBy(one => one.Team).MaxBy(Unasked);
-        var own = largest?.OrderByDescending(one => one.Bytes).ToList() ?? [];
-
-        // A team with so little has not filled the disk.
-        var total = Unasked(own);
-        if (total < headroom / 2) return new([], null, null, total);
-
+        var own = team.OrderByDescending(one => one.Bytes).ToList();
         List<string> deleted = [];
         foreach (var ended in own.Where(one => one.Sandbox is not null))
         {
@@ -47,15 +48,15 @@ internal sealed record DiskBlame(IReadOnlyList<string> Deleted, string? Stopped,
         free += own.Where(one => one.IsUnlisted).Sum(one => one.Bytes);
 
         // A team that could not even double the free space has not filled the disk.
-        var least = Math.Max(free, headroom / 10);
+        var least = Math.Max(free, floor);
         var lasting = own.FindAll(one => one is { Sandbox: null, IsUnlisted: false });
         var running = lasting.FindAll(one => one.Container is not null);
         var isStopped = free < headroom / 2 && lasting.Sum(one => one.Bytes) > least;
         var killed = isStopped && running.Sum(one => one.Bytes) > least ? running[0] : null;
-        return new(deleted, isStopped ? largest!.Key : null, killed, total);
+        return new(team.Key, deleted, isStopped, killed, Unasked(own));
     }
 
     /// <summary>Ended tasks may have had the same room one after the other, so only the largest request among them is credited.</summary>
-    private static long Unasked(IEnumerable<DiskExcess> ofTeam) =>
+    public static long Unasked(IEnumerable<DiskExcess> ofTeam) =>
         ofTeam.Sum(one => one.Bytes) - ofTeam.Select(one => one.Asked).DefaultIfEmpty().Max();
 }

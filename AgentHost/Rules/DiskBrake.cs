@@ -1,8 +1,19 @@
 namespace MesosOrleans.AgentHost.Teams;
 
+/// <param name="Written">The bytes of the pages that processes have made dirty, also by overwriting.</param>
+/// <param name="SystemTicks">Their time in the kernel.</param>
+internal readonly record struct DiskWork(long Written, long SystemTicks)
+{
+    public static DiskWork Sum(IEnumerable<DiskWork> parts) =>
+        parts.Aggregate(default(DiskWork), (sum, one) => new(sum.Written + one.Written, sum.SystemTicks + one.SystemTicks));
+
+    /// <summary>The counts fall when a process ends whose parent lies outside its container.</summary>
+    public DiskWork Since(DiskWork former) => new(Math.Max(0, Written - former.Written), Math.Max(0, SystemTicks - former.SystemTicks));
+}
+
 /// <summary>
 /// Says when a team must pause, because it would fill the disk before the agent has measured who takes it. The brake acts at the level
-/// where <see cref="DiskBlame"/> stops a team, and again each time that the rest has halved. Not safe for several threads.
+/// where <see cref="DiskJudge"/> stops a team, and again each time that the rest has halved. Not safe for several threads.
 /// </summary>
 internal sealed class DiskBrake
 {
@@ -16,8 +27,22 @@ internal sealed class DiskBrake
 
     private long _level;
 
-    /// <summary>Whether a team that has written so much in this time would take the rest while the agent measures.</summary>
-    public static bool IsTooFast(long written, TimeSpan within, long free) => written > 0 && written * (Measuring / within) >= free;
+    /// <summary>Returns the teams that must pause. That is none if the rest would outlast the measuring.</summary>
+    /// <param name="teams">What those that are not paused have done since the last count.</param>
+    /// <param name="taken">The bytes by which the free room has fallen since then.</param>
+    /// <param name="within">The time since then.</param>
+    /// <param name="free">The bytes that are left.</param>
+    public static List<string> Choose(Dictionary<string, DiskWork> teams, long taken, TimeSpan within, long free)
+    {
+        if (taken <= 0 || taken * (Measuring / within) < free) return [];
+
+        var writers = teams.Where(team => team.Value.Written >= taken / 4).ToList();
+        if (writers.Sum(team => team.Value.Written) >= taken / 2) return writers.ConvertAll(team => team.Key);
+
+        // New inodes and fallocate dirty few pages, but they keep the kernel busy. A wrong guess is mended at the next level.
+        var busy = teams.Where(team => team.Value.SystemTicks > 0).OrderByDescending(team => team.Value.SystemTicks);
+        return [.. busy.Take(1).Select(team => team.Key)];
+    }
 
     /// <summary>Returns true if the free bytes have fallen to the next level.</summary>
     public bool Note(long free, long headroom)

@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using MesosOrleans.AgentHost.Containerizers.Cgroups;
 using MesosOrleans.AgentHost.Sandboxes;
+using MesosOrleans.Linux;
 using MesosOrleans.Protocol;
 
 namespace MesosOrleans.AgentHost.Teams;
@@ -12,24 +12,12 @@ internal sealed partial class DiskBrakeService(
     private static readonly TimeSpan WaitWithoutTeams = TimeSpan.FromMilliseconds(100);
 
     private readonly DiskBrake _brake = new();
-    private readonly ConcurrentDictionary<string, bool> _paused = new();
     private readonly SemaphoreSlim _alarms = new(0);
-    private Dictionary<ContainerId, long> _written = [];
-    private long _countedAt = time.GetTimestamp();
-
-    /// <summary>The names of the teams' cgroups.</summary>
-    public ICollection<string> Paused => _paused.Keys;
+    private Dictionary<ContainerId, DiskWork> _work = [];
+    private (long At, long Free)? _lastCount;
 
     /// <summary>Returns true as soon as the disk has fallen to a level of the brake, or false after the timeout.</summary>
     public Task<bool> WaitForAlarm(TimeSpan timeout, CancellationToken cancel) => _alarms.WaitAsync(timeout, cancel);
-
-    public void Resume(string team)
-    {
-        lock (_paused)
-        {
-            if (_paused.TryRemove(team, out _)) teams.SetPaused(team, false);
-        }
-    }
 
     public override void Dispose()
     {
@@ -41,15 +29,20 @@ internal sealed partial class DiskBrakeService(
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.Factory.StartNew(() => Watch(stoppingToken), stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>The kernel counts a page when it becomes dirty, and adds the bytes of an ended process to its parent's.</summary>
-    private static long WrittenBy(int process) => (long)(ControlText.Of(ControlFileStore.Read($"/proc/{process}/io"), "write_bytes:") ?? 0);
+    /// <summary>The kernel adds the counts of an ended process to its parent's.</summary>
+    private static DiskWork WorkOf(int process)
+    {
+        var written = ControlText.Of(ControlFileStore.Read($"/proc/{process}/io"), "write_bytes:") ?? 0;
+        var stat = ProcessStatStore.Read(process);
+        return new((long)written, (stat?.SystemTicks + stat?.ReapedSystemTicks) ?? 0);
+    }
 
     private void Watch(CancellationToken stop)
     {
         var wait = TimeSpan.Zero;
         while (!stop.WaitHandle.WaitOne(wait)) wait = teams.Running.Any() ? TryLook() : WaitWithoutTeams;
 
-        foreach (var team in Paused) Resume(team);
+        foreach (var team in teams.FindPaused()) teams.SetPaused(team, false);
     }
 
     private TimeSpan TryLook()
@@ -68,40 +61,42 @@ internal sealed partial class DiskBrakeService(
     private TimeSpan Look()
     {
         var disk = meter.Describe(DiskUsageStore.Used(settings.WorkDirectory));
-        var sinceCount = time.GetElapsedTime(_countedAt);
-        if (_brake.Note(disk.Free, disk.Headroom))
+        var isReached = _brake.Note(disk.Free, disk.Headroom);
+        if (_lastCount is not var (at, freeThen))
         {
-            var writers = CountWrites().Where(team => DiskBrake.IsTooFast(team.Sum(), sinceCount, disk.Free));
-            foreach (var team in writers) Pause(team.Key, disk);
+            Count(disk);
+        }
+        else if (isReached)
+        {
+            var within = time.GetElapsedTime(at);
+            foreach (var team in DiskBrake.Choose(Count(disk), freeThen - disk.Free, within, disk.Free)) Pause(team, disk);
             _alarms.Release();
         }
-        else if (sinceCount >= settings.Interval)
+        else if (time.GetElapsedTime(at) >= settings.Interval || disk.Free > freeThen + (disk.Headroom / 10))
         {
-            CountWrites();
+            // Room that was freed would hide how much is taken afterwards.
+            Count(disk);
         }
 
         return _brake.WaitAt(disk.Free);
     }
 
-    /// <summary>Returns the bytes that each team's containers have written since the last call.</summary>
-    private ILookup<string, long> CountWrites()
+    /// <summary>Returns what each team that is not paused has done since the last call.</summary>
+    private Dictionary<string, DiskWork> Count(DiskState disk)
     {
-        var former = _written;
+        var former = _work;
         var running = teams.Running.ToList();
-        _written = running.ToDictionary(one => one.Id, one => teams.ProcessesOf(one).Sum(WrittenBy));
-        _countedAt = time.GetTimestamp();
-        return running.ToLookup(one => one.Mark.Cgroup, one => Math.Max(0, _written[one.Id] - former.GetValueOrDefault(one.Id)));
+        _work = running.ToDictionary(one => one.Id, one => DiskWork.Sum(teams.ProcessesOf(one).Select(WorkOf)));
+        _lastCount = (time.GetTimestamp(), disk.Free);
+
+        var paused = teams.FindPaused();
+        var byTeam = running.GroupBy(one => one.Mark.Cgroup, one => _work[one.Id].Since(former.GetValueOrDefault(one.Id)));
+        return byTeam.Where(team => !paused.Contains(team.Key)).ToDictionary(team => team.Key, DiskWork.Sum);
     }
 
     private void Pause(string team, DiskState disk)
     {
-        lock (_paused)
-        {
-            if (!_paused.TryAdd(team, true)) return;
-
-            teams.SetPaused(team, true);
-        }
-
+        teams.SetPaused(team, true);
         LogPaused(log, team, disk.Free >> 20);
     }
 

@@ -31,6 +31,10 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
     public long Add(TeamContainer container, DiskState disk) =>
         Record(container.Mark.Cgroup, container.Sandbox, container.AllowedBytes, disk);
 
+    /// <summary>Call this before a container is killed for the disk, because the agent may stop before it sees the end.</summary>
+    public static void Announce(TeamContainer container, long bytes) =>
+        WriteAttribute(container.Sandbox, container.Mark.Cgroup, bytes, Math.Min(bytes, container.AllowedBytes));
+
     /// <summary>Deletes all of a large sandbox but its logs, which tell its owner why. Returns false if that frees too little.</summary>
     public bool TryLeaveLogs(string sandbox, DiskState disk)
     {
@@ -77,6 +81,19 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
             : null;
     }
 
+    private static void WriteAttribute(string path, string team, long bytes, long asked)
+    {
+        try
+        {
+            using var sandbox = DirectoryHandle.Open(path);
+            sandbox.TrySetAttribute(RawName.Of("."), Attribute, Encoding.UTF8.GetBytes($"{team} {bytes} {asked}"));
+        }
+        catch (IOException)
+        {
+            // The sandbox is gone, or the disk is full. This agent still counts what is there.
+        }
+    }
+
     private static void DeleteAllButLogs(string sandbox, ulong maxLogBytes)
     {
         using var top = DirectoryHandle.Open(sandbox);
@@ -97,16 +114,7 @@ internal sealed class EndedSandboxes(TeamDiskSettings settings, TimeProvider tim
     {
         var bytes = TeamDiskMeter.Measure(path, disk.BytesPerFile);
         var asked = Math.Min(bytes, allowed);
-        try
-        {
-            using var sandbox = DirectoryHandle.Open(path);
-            sandbox.TrySetAttribute(RawName.Of("."), Attribute, Encoding.UTF8.GetBytes($"{team} {bytes} {asked}"));
-        }
-        catch (IOException)
-        {
-            // The sandbox is gone, or the disk is full. This agent still counts what is there.
-        }
-
+        WriteAttribute(path, team, bytes, asked);
         Keep(new(team, Container: null, path, bytes) { Asked = asked });
         return bytes;
     }

@@ -37,8 +37,8 @@ internal sealed class TeamCgroup : IDisposable
         _filtersPorts = Try("kept from others' ports", OpenVersion2);
         if (_filtersPorts) joined.Add(Version2);
 
-        // A former agent may have crashed during a pause.
-        SetPaused(false);
+        // A former agent may have crashed during a pause, which then lasts until this one has judged the disk.
+        IsPaused = ControlText.Number(ControlFileStore.Read(FreezeFile)) == 1;
 
         // In version 2, a container's own cgroup lies in the team's.
         Isolators = new(_layout.Version == CgroupVersion.V2 ? isolators : isolators.Add(Membership(joined)));
@@ -47,6 +47,8 @@ internal sealed class TeamCgroup : IDisposable
     public string Name { get; }
 
     public int MaxProcesses { get; }
+
+    public bool IsPaused { get; private set; }
 
     /// <summary>For the team's containers without an image.</summary>
     public IsolatorSet Isolators { get; }
@@ -59,6 +61,8 @@ internal sealed class TeamCgroup : IDisposable
 
     /// <summary>The bytes that the team may use here. The kernel weighs a process's score by this when it must kill one.</summary>
     public long MemoryCeiling => OomScores.CeilingOf(_layout);
+
+    private string FreezeFile => Path.Combine(_layout.RootOf(Version2), "cgroup.freeze");
 
     public IEnumerable<int> ProcessesOf(ContainerId container) => PlacesOf(container).SelectMany(CgroupStore.ProcessesOf);
 
@@ -82,8 +86,7 @@ internal sealed class TeamCgroup : IDisposable
     }
 
     /// <summary>A paused process can still be killed. Without cgroups v2, nothing happens.</summary>
-    public void SetPaused(bool isPaused) =>
-        _ = ControlFileStore.Write(Path.Combine(_layout.RootOf(Version2), "cgroup.freeze"), isPaused ? "1" : "0");
+    public void SetPaused(bool isPaused) => IsPaused = ControlFileStore.Write(FreezeFile, isPaused ? "1" : "0") is null && isPaused;
 
     public void Close(Ranges ports)
     {

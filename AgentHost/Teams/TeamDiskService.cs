@@ -4,19 +4,25 @@ using MesosOrleans.AgentHost.Sandboxes;
 
 namespace MesosOrleans.AgentHost.Teams;
 
-/// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskBlame"/>.</summary>
+/// <summary>Holds a team's containers to their <c>disk</c>, and carries out <see cref="DiskJudge"/>'s verdicts.</summary>
 internal sealed partial class TeamDiskService(
     TeamLimits teams, TeamDiskMeter meter, TeamVolumes volumes, EndedSandboxes ended, DiskReserve reserve, TeamDiskSettings settings,
     DiskBrakeService brake, ContainerRunsService runs, IGarbageCollector collector, TimeProvider time, ILogger<TeamDiskService> log)
     : BackgroundService
 {
+    /// <summary>A kill that hangs must not pause a team for ever.</summary>
+    private const int MaxBusyLooks = 10;
+
     private readonly Lock _gate = new();
+    private readonly DiskJudge _judge = new();
     private readonly DiskPressure _pressure = new();
     private (long At, decimal Used)? _lastLook;
     private decimal _excused;
-    private DiskExcess? _killed;
 
-    /// <summary>The used part of the disk, without what its largest team takes unasked.</summary>
+    /// <summary>How many looks in a row have killed or deleted.</summary>
+    private int _busyLooks;
+
+    /// <summary>The used part of the disk, without what the teams that are to blame take unasked.</summary>
     public decimal UsedByOthers()
     {
         lock (_gate)
@@ -35,8 +41,8 @@ internal sealed partial class TeamDiskService(
         var tick = TimeSpan.FromSeconds(Math.Min(1, settings.Interval.TotalSeconds));
         while (true)
         {
-            var isUrgent = await brake.WaitForAlarm(tick, stoppingToken) || brake.Paused.Count > 0;
-            if (!isUrgent && !teams.Running.Any() && teams.Ended.IsEmpty && volumes.Stopped is null) continue;
+            var isUrgent = await brake.WaitForAlarm(tick, stoppingToken) || teams.FindPaused() is not [];
+            if (!isUrgent && !teams.Running.Any() && teams.Ended.IsEmpty && volumes.Stopped is []) continue;
 
             // A large sandbox may take seconds to measure.
             await Task.Factory.StartNew(() => TryLook(isUrgent), stoppingToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -47,21 +53,20 @@ internal sealed partial class TeamDiskService(
     {
         lock (_gate)
         {
-            var paused = brake.Paused;
-            var killedBefore = _killed?.Container;
-            if (isUrgent || paused.Count > 0) _lastLook = null;
+            var paused = teams.FindPaused();
+            if (isUrgent || paused is not []) _lastLook = null;
             try
             {
                 UsedByOthers();
             }
             catch (IOException e)
             {
+                _busyLooks = 0;
                 LogNotMeasured(log, e.Message);
             }
 
-            // A container would write on while its kill is under way, so its team waits for one more look.
-            var waiting = _killed?.Container != killedBefore ? _killed?.Team : null;
-            foreach (var team in paused.Where(team => team != waiting)) brake.Resume(team);
+            // Kills and deletions take time, and a team that resumed before them would take the last room.
+            if (_busyLooks is 0 or > MaxBusyLooks) paused.ForEach(team => teams.SetPaused(team, false));
         }
     }
 
@@ -72,30 +77,36 @@ internal sealed partial class TeamDiskService(
         if (!measuresRunning && !hasLargeOne) return;
 
         var inUse = teams.Running.Select(one => one.Sandbox).ToHashSet();
-        var blame = DiskBlame.Of([.. MeasureRunning(disk), .. ended.Read(disk, inUse)], disk.Free, disk.Headroom);
-        foreach (var sandbox in blame.Deleted.Where(path => !ended.TryLeaveLogs(path, disk)))
+        var verdicts = _judge.Judge([.. MeasureRunning(disk), .. ended.Read(disk, inUse)], disk);
+        foreach (var sandbox in verdicts.SelectMany(one => one.Deleted).Where(path => !ended.TryLeaveLogs(path, disk)))
             collector.Schedule(sandbox, DateTimeOffset.UnixEpoch);
 
-        volumes.Stopped = blame.Stopped;
-        _killed = blame.Killed;
-        UseReserve(blame, disk);
-        if (blame.Killed is { Container: { } container } killed)
-        {
-            runs.Limit(container, string.Create(
-                CultureInfo.InvariantCulture,
-                $"Disk usage is {killed.Bytes / 1024}KB above its disk and volumes, and the agent's disk is {used:0%} full: ask for more"));
-        }
+        volumes.Stopped = [.. verdicts.Where(one => one.IsStopped).Select(one => one.Team)];
+        UseReserve(verdicts, disk);
+        var killed = verdicts.Select(one => one.Killed).OfType<DiskExcess>().ToList();
+        killed.ForEach(one => Kill(one, used));
 
-        _excused = disk.Total == 0 ? 0 : (decimal)blame.Excused / disk.Total;
+        _excused = disk.Total == 0 ? 0 : (decimal)verdicts.Sum(one => one.Excused) / disk.Total;
+        _busyLooks = verdicts.Exists(one => one.FreesRoom) ? _busyLooks + 1 : 0;
 
         // The end of a killed task changes what is to be done, even if it frees nothing.
-        _lastLook = blame.Killed is null ? (time.GetTimestamp(), used) : null;
+        _lastLook = killed is [] ? (time.GetTimestamp(), used) : null;
     }
 
-    private void UseReserve(DiskBlame blame, DiskState disk)
+    private void Kill(DiskExcess excess, decimal used)
+    {
+        if (teams.Running.FirstOrDefault(one => one.Id == excess.Container) is not { } container) return;
+
+        EndedSandboxes.Announce(container, excess.Own);
+        runs.Limit(container.Id, string.Create(
+            CultureInfo.InvariantCulture,
+            $"Disk usage is {excess.Bytes / 1024}KB above its disk and volumes, and the agent's disk is {used:0%} full: ask for more"));
+    }
+
+    private void UseReserve(List<DiskBlame> verdicts, DiskState disk)
     {
         // A writer that still runs would take the room at once.
-        var isNeeded = blame is { Stopped: not null, Killed: null, Deleted: [] } && disk.Free < DiskReserve.BytesOn(disk);
+        var isNeeded = volumes.Stopped is not [] && !verdicts.Exists(one => one.FreesRoom) && disk.Free < DiskReserve.BytesOn(disk);
         if (isNeeded && reserve.Release()) LogReserveUsed(log, volumes.Fullest);
 
         if (!volumes.IsEmpty) reserve.Keep(disk);
@@ -129,7 +140,7 @@ internal sealed partial class TeamDiskService(
 
             // A shared volume counts once.
             var ofVolumes = own.Sum(directory => overfull.Remove(directory, out var volume) ? volume.Bytes : 0);
-            yield return new(container.Mark.Cgroup, container.Id, Sandbox: null, Math.Max(0, bytes - allowed) + ofVolumes);
+            yield return new(container.Mark.Cgroup, container.Id, Sandbox: null, Math.Max(0, bytes - allowed) + ofVolumes) { Own = bytes };
         }
 
         foreach (var idle in overfull.Values) yield return idle;

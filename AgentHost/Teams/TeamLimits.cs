@@ -148,6 +148,12 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
         lock (_gate) return _cgroups[container.Mark.Cgroup].ProcessesOf(container.Id);
     }
 
+    /// <summary>The names of the paused teams' cgroups. There are none until the agent knows all their containers.</summary>
+    public List<string> FindPaused()
+    {
+        lock (_gate) return _hasRecovered ? [.. _cgroups.Values.Where(one => one.IsPaused).Select(one => one.Name)] : [];
+    }
+
     public void SetPaused(string name, bool isPaused)
     {
         lock (_gate) _cgroups[name].SetPaused(isPaused);

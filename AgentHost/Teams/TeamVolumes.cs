@@ -16,8 +16,8 @@ internal sealed class TeamVolumes(TeamDiskSettings settings, TeamDiskMeter meter
     private readonly string _file = Path.Combine(TeamDirectory.FolderIn(settings.WorkDirectory), "volumes");
     private readonly ConcurrentDictionary<string, (string Team, long Size, long Excess)> _volumes = new();
 
-    /// <summary>The team whose tasks must write no more, or null.</summary>
-    public string? Stopped { get; set; }
+    /// <summary>The teams whose tasks must write no more.</summary>
+    public IReadOnlyList<string> Stopped { get; set; } = [];
 
     public bool IsEmpty => _volumes.IsEmpty;
 
@@ -32,7 +32,7 @@ internal sealed class TeamVolumes(TeamDiskSettings settings, TeamDiskMeter meter
         foreach (var volume in WritableIn(spec.Resources))
         {
             var (team, size, excess) = _volumes.GetValueOrDefault(_layout.DirectoryOf(volume));
-            if (team == Stopped && size + excess > TeamDiskMeter.BytesOf(Resources.Of(volume)) && excess > 0)
+            if (Stopped.Contains(team) && size + excess > TeamDiskMeter.BytesOf(Resources.Of(volume)) && excess > 0)
             {
                 throw new ContainerizerException(
                     $"its volume holds {(size + excess) >> 20} MB, which is above its size, and the agent's disk is nearly full: "

@@ -254,6 +254,29 @@ public sealed class TeamLimitTests
         await _cluster.StopAgent(host);
     }
 
+    [Fact, Trait("Category", "Long")]
+    public async Task A_team_that_takes_the_rest_beside_anothers_full_volume_is_stopped_too()
+    {
+        const string Host = "127.0.0.8";
+        using var disk = SmallDisk.Ext4($"{Mesos.Folder}/{Host}", megabytes: 2000);
+        await Task.WhenAll(_cluster.AddAgent(Host, "--gc_disk_headroom=0.3"), _cluster.AddTeam("idle", "ida"));
+        const string Syncs = "while dd if=/dev/zero of=new bs=64k count=1 conv=fsync status=none; do rm new; done";
+        await Mesos.Run("service run -", "ada", $"{{id: syncs, cpus: 0.1, mem: 64, {On(Host)}, cmd: '{Syncs}'}}");
+        var tasks = await Mesos.Tasks("syncs", "ada");
+        await Mesos.Run("service run -", "ida", $$"""
+            {id: hoard, cpus: 0.1, mem: 64, {{On(Host)}}, cmd: 'fallocate -l 1100M data/big; exec sleep 100000',
+             container: {type: MESOS, volumes: [{containerPath: data, mode: RW, persistent: {size: 5} }]} }
+            """);
+
+        const string Fill = "for i in $(seq 100); do fallocate -l 10M f$i; sleep 0.05; done; exec sleep 100000";
+        var filler = await Mesos.Try("job run -", "bob", $"{{id: rest, cpus: 0.1, mem: 64, {On(Host)}, cmd: '{Fill}'}}");
+
+        Assert.Contains("above its disk and volumes", filler.Errors, StringComparison.Ordinal);
+        Assert.Equal(tasks, await Mesos.Tasks("syncs", "ada"));
+        await Task.WhenAll(Stop("ada", "syncs"), Mesos.Run("service stop hoard --destroy_volumes", "ida"));
+        await _cluster.StopAgent(Host);
+    }
+
     private static string Take(int megabytes) => $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); print(\"held\")'";
 
     private Task<string> Stop(string user, string service) => Mesos.Run($"service stop {service}", user);

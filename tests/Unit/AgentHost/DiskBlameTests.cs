@@ -20,7 +20,7 @@ public sealed class DiskBlameTests
     [InlineData(0, "large small", "writer")]
     public void The_largest_team_loses_its_ended_sandboxes_first_and_then_its_largest_task(long free, string deleted, string? killed)
     {
-        var blame = DiskBlame.Of(Excesses, free, Headroom);
+        var blame = Largest(Excesses, free);
 
         Assert.Equal(deleted, string.Join(' ', blame.Deleted));
         Assert.Equal(killed, blame.Killed?.Container?.Value);
@@ -30,7 +30,7 @@ public sealed class DiskBlameTests
     [Fact]
     public void No_task_ends_for_a_disk_that_something_else_has_filled()
     {
-        var blame = DiskBlame.Of([Of("shop", "server", 25, isRunning: true), Of("shop", "result", 15, isRunning: false)], 0, Headroom);
+        var blame = Largest([Of("shop", "server", 25, isRunning: true), Of("shop", "result", 15, isRunning: false)], 0);
 
         Assert.Null(blame.Killed);
         Assert.Empty(blame.Deleted);
@@ -39,9 +39,9 @@ public sealed class DiskBlameTests
     [Fact]
     public void An_idle_volume_keeps_its_team_to_blame_and_ends_none_of_its_small_tasks()
     {
-        var blame = DiskBlame.Of([new("ads", null, null, 900), Of("ads", "server", 5, isRunning: true)], free: 0, Headroom);
+        var blame = Largest([new("ads", null, null, 900), Of("ads", "server", 5, isRunning: true)], free: 0);
 
-        Assert.Equal(("ads", null, 905L), (blame.Stopped, blame.Killed, blame.Excused));
+        Assert.Equal((true, null, 905L), (blame.IsStopped, blame.Killed, blame.Excused));
     }
 
     [Fact]
@@ -50,8 +50,8 @@ public sealed class DiskBlameTests
         DiskExcess Result(string name) => Of("shop", name, 400, isRunning: false) with { Asked = 400 };
         var writer = Of("ads", "writer", 300, isRunning: true);
 
-        var alone = DiskBlame.Of([Result("first"), writer], free: 0, Headroom);
-        var repeated = DiskBlame.Of([Result("first"), Result("second"), writer], free: 0, Headroom);
+        var alone = Largest([Result("first"), writer], free: 0);
+        var repeated = Largest([Result("first"), Result("second"), writer], free: 0);
 
         Assert.Equal(("", "writer"), (string.Join(' ', alone.Deleted), alone.Killed?.Container?.Value));
         Assert.Equal(("first", null), (string.Join(' ', repeated.Deleted), repeated.Killed));
@@ -62,9 +62,9 @@ public sealed class DiskBlameTests
     {
         var many = new DiskExcess("ads", null, null, 900) { IsUnlisted = true };
 
-        var blame = DiskBlame.Of([many, Of("ads", "one", 1, isRunning: false), Of("ads", "server", 60, isRunning: true)], 0, Headroom);
+        var blame = Largest([many, Of("ads", "one", 1, isRunning: false), Of("ads", "server", 60, isRunning: true)], 0);
 
-        Assert.Equal(("one", null, 961L), (Assert.Single(blame.Deleted), blame.Stopped, blame.Excused));
+        Assert.Equal(("one", false, 961L), (Assert.Single(blame.Deleted), blame.IsStopped, blame.Excused));
     }
 
     [Theory]
@@ -78,6 +78,44 @@ public sealed class DiskBlameTests
 
         Assert.Equal(percent / 100m, pressure.Note(1, teamsWrite: false, TimeSpan.FromSeconds(seconds)));
     }
+
+    [Fact]
+    public void Beside_a_large_idle_volume_only_a_team_that_takes_the_rest_loses_its_task()
+    {
+        var judge = new DiskJudge();
+        DiskExcess[] steady = [new("lab", null, null, 900), Of("ads", "database", 200, isRunning: true)];
+        judge.Judge(steady, Disk(free: 60));
+
+        var verdicts = judge.Judge([.. steady, Of("shop", "writer", 40, isRunning: true)], Disk(free: 20));
+
+        Assert.Equal([("lab", null), ("shop", "writer")], verdicts.Select(one => (one.Team, one.Killed?.Container?.Value)));
+    }
+
+    [Fact]
+    public void A_volume_that_is_measured_for_the_first_time_has_not_grown()
+    {
+        var judge = new DiskJudge();
+        judge.Judge([Of("ads", "database", 0, isRunning: true)], Disk(free: 900));
+
+        var verdicts = judge.Judge([new("lab", null, null, 900), Of("ads", "database", 200, isRunning: true)], Disk(free: 0));
+
+        Assert.Equal("lab", Assert.Single(verdicts).Team);
+    }
+
+    [Fact]
+    public void No_second_team_pays_for_room_that_the_largest_gives_back()
+    {
+        var judge = new DiskJudge();
+        judge.Judge([], Disk(free: 150));
+
+        var verdicts = judge.Judge([Of("lab", "ended", 90, isRunning: false), Of("shop", "writer", 50, isRunning: true)], Disk(free: 10));
+
+        Assert.Equal(["ended"], Assert.Single(verdicts).Deleted);
+    }
+
+    private static DiskState Disk(long free) => new(Total: 10 * Headroom, free, Headroom, BytesPerFile: 0);
+
+    private static DiskBlame Largest(DiskExcess[] excesses, long free) => Assert.Single(new DiskJudge().Judge(excesses, Disk(free)));
 
     private static DiskExcess Of(string team, string name, long bytes, bool isRunning) =>
         isRunning ? new(team, new(name), null, bytes) : new(team, null, name, bytes);

@@ -33,9 +33,24 @@ public sealed class DiskBrakeTests
         Assert.Equal(TimeSpan.FromMilliseconds(2), _brake.WaitAt(501 * Megabyte));
     }
 
-    [Theory, InlineData(300, 15, true), InlineData(20, 1, true), InlineData(20, 15, false), InlineData(0, 0, false)]
-    public void Only_a_team_that_would_soon_take_the_rest_pauses(long megabytes, int seconds, bool pauses) =>
-        Assert.Equal(pauses, DiskBrake.IsTooFast(megabytes * Megabyte, TimeSpan.FromSeconds(seconds), free: 499 * Megabyte));
+    [Theory]
+    [InlineData(1000, 0, 1000, "shop")]
+    [InlineData(500, 500, 1000, "shop lab")]
+    [InlineData(0, 0, 200, "lab")]
+    [InlineData(20, 0, 20, "")]
+    public void The_teams_that_take_the_room_pause_and_one_that_overwrites_does_not(long shop, long lab, long taken, string paused)
+    {
+        Dictionary<string, DiskWork> teams = new()
+        {
+            ["ads"] = new(60 * Megabyte, SystemTicks: 5),
+            ["shop"] = new(shop * Megabyte, SystemTicks: 20),
+            ["lab"] = new(lab * Megabyte, SystemTicks: 90),
+        };
+
+        var chosen = DiskBrake.Choose(teams, taken * Megabyte, TimeSpan.FromSeconds(10), free: 499 * Megabyte);
+
+        Assert.Equal(paused, string.Join(' ', chosen));
+    }
 
     private long[] Reached(params long[] megabytes) => [.. megabytes.Where(free => _brake.Note(free * Megabyte, Headroom))];
 }
