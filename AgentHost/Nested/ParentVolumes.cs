@@ -41,6 +41,7 @@ internal sealed partial class ParentVolumes(ContainerSettings settings, ILogger<
             var isReadOnly = volume.Mode == VolumeMode.Ro || persistent?.IsReadOnly == true;
             var isLink = !plan.HasImage && !volume.ContainerPath.StartsWith('/');
             using var source = Open(parentSandbox, path, persistent, plan.FindParentAccount());
+            if (persistent is not null && !plan.HasImage && user?.Team is { } ids) Teams.SharedOwners.Claim(source.ProcPath + "/.", ids);
 
             // A link is enough if it leads only where the user may go anyway, so an agent without root can run such a pod.
             // A team's container does not see its parent's sandbox.

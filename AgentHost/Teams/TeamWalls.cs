@@ -33,7 +33,7 @@ internal sealed class TeamWalls(string workDirectory, ImmutableArray<string> sha
         {
             Kept = kept,
             Hidden = [workDirectory, .. disks],
-            Borrowed = [.. BorrowedBy(spec, ids)],
+            Borrowed = [.. ShareVolumes(spec, ids)],
             Parent = spec.ParentProcess,
         };
     }
@@ -62,26 +62,13 @@ internal sealed class TeamWalls(string workDirectory, ImmutableArray<string> sha
         return roots.Select(root => Path.Combine(root, spec.Id.Value));
     }
 
-    /// <summary>A volume that the task shares with an image, in a pod or a project, stays with the image's user.</summary>
-    private IEnumerable<(uint UserId, uint GroupId, string Path)> BorrowedBy(ContainerSpec spec, TeamIds ids)
+    private IEnumerable<(uint UserId, uint GroupId, string Path)> ShareVolumes(ContainerSpec spec, TeamIds ids)
     {
         // These only keep a volume for the tasks that use it.
-        if (spec.RunsGroups || spec.Setup is { IsHolder: true }) yield break;
+        if (spec.RunsGroups || spec.Setup is { IsHolder: true }) return [];
 
+        SharedOwners.ClaimMounts(spec, new(workDirectory), ids);
         var volumes = AttachmentFoldersOf(spec).Where(Directory.Exists).SelectMany(Directory.GetFileSystemEntries);
-        foreach (var volume in volumes)
-        {
-            var path = volume;
-            var status = FileStatusStore.Behind(path);
-            if (status?.UserId == ids.UserId && spec.Setup is { Mounts.IsEmpty: false })
-            {
-                path = Path.Combine(volume, SharedMount.DataDirectory);
-                status = FileStatusStore.Of(path);
-            }
-
-            if (status is not { Kind: FileKind.Directory } top || !TeamIds.IsInRange(top.UserId, ids.FirstId)) continue;
-
-            yield return (top.UserId, TeamIds.IsInRange(top.GroupId, ids.FirstId) ? top.GroupId : ids.GroupId, path);
-        }
+        return volumes.SelectMany(volume => SharedOwners.FindBorrowed(volume, isOfProject: spec.Setup is { Mounts.IsEmpty: false }, ids));
     }
 }

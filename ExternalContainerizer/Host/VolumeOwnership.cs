@@ -40,7 +40,7 @@ internal static class VolumeOwnership
         {
             foreach (var volume in plan.Volumes.Where(one => one is { IsOfGroup: true, IsStaged: true, IsReadOnly: false }))
             {
-                if (NamespaceMark.IsOn(volume.Source!)) continue;
+                if (NamespaceMark.IsOn(volume.Source!) || OwnerSwap.IsMarked(volume.Source!)) continue;
 
                 var status = FileStatusStore.Behind(volume.Source!);
                 var isOpenToAll = status?.Mode.HasFlag(UnixFileMode.OtherWrite) == true;
@@ -51,6 +51,28 @@ internal static class VolumeOwnership
         catch (IOException e)
         {
             throw new ContainerizerException($"a shared volume cannot be given to the image's user: {e.Message}");
+        }
+    }
+
+    /// <summary>Shows the volumes that a task without an image had first as those of the container's user.</summary>
+    public static void Borrow(ContainerPlan plan, uint uid)
+    {
+        if (plan.Ids is not { } ids || uid == ids.UserId) return;
+
+        try
+        {
+            foreach (var source in plan.Volumes.Where(one => one.IsStaged).Select(one => one.Source!).Where(path => IsLent(path, ids)))
+            {
+                // The user would lose a directory that a container's root has given to it.
+                if (OwnerSwap.DirectoriesIn(source).Exists(one => one.Status.UserId == uid)) continue;
+
+                using var volume = PathHandle.OpenDirectory(source);
+                OwnerSwap.Mount(volume, (ids.UserId, uid));
+            }
+        }
+        catch (IOException e)
+        {
+            throw new ContainerizerException($"a shared volume cannot be shown to the image's user: {e.Message}");
         }
     }
 
@@ -97,10 +119,13 @@ internal static class VolumeOwnership
         }
     }
 
+    private static bool IsLent(string volume, Linux.TeamIds ids) =>
+        FileStatusStore.Behind(volume) is { Kind: FileKind.Directory } top && top.UserId == ids.UserId && OwnerSwap.IsMarked(volume);
+
     /// <summary>Root in the namespace can use the files of all its users, so it takes none.</summary>
     private static void GiveWithinTeam(string volume, uint uid, Linux.TeamIds ids)
     {
-        if (uid == ids.UserId || !ids.Owns(FileOwner.Of(volume).Uid)) return;
+        if (uid == ids.UserId || !ids.Owns(FileOwner.Of(volume).Uid) || IsLent(volume, ids)) return;
 
         if (!volume.EndsWith(VolumeLink.SoleOwnerSuffix, StringComparison.Ordinal)) Give(volume, uid);
         else if (OwnerTransfer.NeedsWalk(volume, uid)) OwnerTransfer.Give(volume, uid, OwnerTransfer.SameGroup);

@@ -43,6 +43,7 @@ internal sealed class OciBackendClient(Settings settings, TextWriter log, TimePr
             var user = BundleStore.Make(bundle, WithSafeGroups(plan, root), root, image, CgroupStore.CountsSwap, mounts);
             FillVolumes(plan, root, bundle);
             VolumeOwnership.GiveShared(plan, user);
+            VolumeOwnership.Borrow(plan, user);
             cancellation.ThrowIfCancellationRequested();
             _own.Start();
             if (new FileInfo(bundle.Spec).LinkTarget is not null) EraseCopiedVariables(Path.Combine(_layout.State, plan.Id, "config.json"));

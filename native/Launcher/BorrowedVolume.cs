@@ -1,34 +1,36 @@
 using MesosOrleans.FileTrees;
-using MesosOrleans.Linux;
 
 namespace MesosOrleans.Launcher;
 
-/// <summary>
-/// A volume that belongs to a user of the team's images. A task without an image sees that user's files as its own, and what it creates
-/// is stored as that user's.
-/// </summary>
+/// <summary>A directory in a volume that belongs to a user of the team's images. The task gets it through <see cref="OwnerSwap"/>.</summary>
 internal sealed record BorrowedVolume(uint UserId, uint GroupId, string Path)
 {
     /// <summary>Reads UID:GID:PATH, or returns null.</summary>
-    public static BorrowedVolume? Parse(string text) =>
-        text.Split(':', 3) is [var first, var second, var path] && uint.TryParse(first, out var user) && uint.TryParse(second, out var group)
-            ? new(user, group, path)
-            : null;
+    public static BorrowedVolume? Parse(string text)
+    {
+        if (text.Split(':', 3) is not [var first, var second, var path]) return null;
 
-    /// <summary>On a file system that cannot map owners, the volume stays as it is.</summary>
+        return uint.TryParse(first, out var user) && uint.TryParse(second, out var group) ? new(user, group, path) : null;
+    }
+
     /// <exception cref="IOException">The kernel refuses.</exception>
     public void Mount(FileCredentials task)
     {
+        using var directory = TryOpen(task);
+        if (directory is not null) OwnerSwap.Mount(directory, (UserId, task.UserId), (GroupId, task.GroupId));
+    }
+
+    private PathHandle? TryOpen(FileCredentials task)
+    {
         using var sandbox = PathHandle.OpenDirectory(".");
-        using var volume = task.Run(() => sandbox.Resolve(Path));
-        var space = UserNamespace.Create(IdExtent.Swap(UserId, task.UserId), IdExtent.Swap(GroupId, task.GroupId));
         try
         {
-            if (MountCalls.CanMap(volume, space)) MountCalls.BindMapped(volume, volume, space);
+            return task.Run(() => sandbox.Resolve(Path));
         }
-        finally
+        catch (IOException e) when (e.HResult is PathHandle.NotFound or PathHandle.Denied)
         {
-            Native.close(space);
+            // A running container has removed or closed it since the agent looked.
+            return null;
         }
     }
 }

@@ -230,22 +230,46 @@ public sealed class TeamWallTests
     }
 
     [Fact]
-    public async Task A_task_without_an_image_uses_a_projects_volume_as_the_images_user()
+    public async Task Tasks_with_and_without_an_image_share_a_projects_volume_whichever_has_it_first()
     {
         const string Common = "cpus: 0.1, mem: 32, cmd: exec sleep 100000, taskKillGracePeriodSeconds: 0";
-        const string Db = $"{{id: db, {Common}, user: postgres, {InImage} mounts: [{{volume: files, path: /data}}]}}";
-        const string Dump = $"{{id: dump, {Common}, mounts: [{{volume: files, path: data}}, {{volume: files, path: seen, mode: RO}}]}}";
-        await Deploy(Db);
-        await _cluster.Exec("ada", "lent/db", "chmod 700 /data; umask 77; echo rows > /data/table");
+        const string Late = "{volume: late, path: late}, {volume: late, path: seen, mode: RO}, {volume: deep, path: deep}";
+        const string First = $"{{id: first, {Common}, mounts: [{{volume: early, path: early}}]}}";
+        const string Root = $"{{id: root, {Common}, {InImage} mounts: [{{volume: deep, path: /deep}}]}}";
+        await Deploy(First, Root, Db("{volume: late, path: /late}"));
+        await _cluster.Exec("ada", "lent/first", "umask 77; echo early > early/table");
+        await _cluster.Exec("ada", "lent/db", "chmod 700 /late; umask 77; echo late > /late/table");
+        await _cluster.Exec("ada", "lent/root", "umask 77; mkdir -p /deep/pg; echo deep > /deep/pg/table; chown -R 999:999 /deep/pg");
 
-        await Deploy($"{Db}, {Dump}");
+        var db = Db("{volume: late, path: /late}, {volume: early, path: /early}");
+        await Deploy(First, Root, db, $"{{id: dump, {Common}, mounts: [{Late}]}}");
 
-        Assert.Equal("rows", await _cluster.Exec("ada", "lent/dump", "umask 77; cp data/table data/copy; ! touch seen/x; cat seen/table"));
-        Assert.Equal("999\n999\nrows", await _cluster.Exec("ada", "lent/db", "cd /data; stat -c %u table copy; cat copy"));
+        const string Dump = "umask 77; cp deep/pg/table late/copy; cat seen/table; touch seen/x || echo closed";
+        Assert.Equal("late\nclosed", await _cluster.Exec("ada", "lent/dump", Dump));
+        Assert.Equal("early\ndeep", await _cluster.Exec("ada", "lent/db", "umask 77; cat /early/table /late/copy | tee /early/copy"));
+        Assert.Equal("early\ndeep", await _cluster.Exec("ada", "lent/first", "touch early/table; cat early/copy"));
         await Mesos.Run("service stop --group lent --destroy_volumes", "ada");
 
-        Task<string> Deploy(string apps) =>
-            Mesos.Run("service run -", "ada", $"{{id: lent, volumes: [{{id: files, size: 16}}], apps: [{apps}]}}");
+        static string Db(string mounts) => $"{{id: db, {Common}, user: postgres, {InImage} mounts: [{mounts}]}}";
+
+        Task<string> Deploy(params string[] apps) => Mesos.Run("service run -", "ada", $$"""
+            {id: lent, volumes: [{id: early, size: 16}, {id: late, size: 16}, {id: deep, size: 16}], apps: [{{string.Join(", ", apps)}}]}
+            """);
+    }
+
+    [Fact]
+    public async Task A_new_pods_volume_serves_an_images_user_and_a_container_without_an_image()
+    {
+        const string Common = "resources: {cpus: 0.1, mem: 32}, lifecycle: {killGracePeriodSeconds: 0}, "
+            + "volumeMounts: [{name: data, mountPath: data}], exec: {command: {shell: exec sleep 100000} }";
+        await Mesos.Run("service run -", "ada", $$"""
+            {id: both, volumes: [{name: data, persistent: {size: 16} }],
+             containers: [{name: side, {{Common}} }, {name: db, user: postgres, image: {kind: DOCKER, id: '{{Image}}'}, {{Common}} }]}
+            """);
+
+        Assert.Equal("", await Mesos.Run("exec both --container=db -- sh -c 'umask 77; echo rows > data/table'", "ada"));
+        Assert.Equal("rows", await Mesos.Run("exec both --container=side -- cat data/table", "ada"));
+        await Mesos.Run("service stop both --destroy_volumes", "ada");
     }
 
     [Fact]
@@ -422,6 +446,7 @@ public sealed class TeamWallTests
         await Mesos.Refused("its team is 'lab'", "team show lab/test", "eve");
         Assert.Equal(["lab"], (await Mesos.Json("team list", "eve")).AsArray().Select(team => (string?)team!["name"]));
         await Mesos.Refused("does not exist", "team show shop", "eve");
-        await Mesos.Refused("first remove or update eve, fay", "team remove lab");
+        await Mesos.Refused("first remove or update eve, fay, gus", "team remove lab");
+        await Mesos.Refused("the team could read it", "team add guests --unix_user=nobody");
     }
 }

@@ -1,0 +1,57 @@
+using System.Runtime.InteropServices;
+using MesosOrleans.Launcher;
+using MesosOrleans.Linux;
+
+namespace MesosOrleans.FileTrees;
+
+/// <summary>
+/// Lets a team's tasks with and without an image share a volume. Whichever comes second sees the files of the first as its own, and what
+/// it creates is stored as the first one's. No file changes its owner under a running task.
+/// </summary>
+internal static partial class OwnerSwap
+{
+    /// <summary>Backups and moves keep this namespace. A team that forges the mark affects only its own containers.</summary>
+    private const string Attribute = "user.mesos.outside";
+
+    /// <summary>A directory with more entries is no layout that an entry point has made.</summary>
+    private const int MaxEntries = 64;
+
+    /// <summary>Whether a task without an image was first.</summary>
+    public static bool IsMarked(string directory) => getxattr(directory, Attribute, [], 0) >= 0;
+
+    /// <summary>Follows no link at the end of the path, which the team may have put there.</summary>
+    public static void Mark(string directory) => _ = lsetxattr(directory, Attribute, "1"u8, 1, 0);
+
+    /// <summary>The directories in a volume's top, such as the one that a database's entry point gives to its user.</summary>
+    public static List<(string Path, FileStatus Status)> DirectoriesIn(string top)
+    {
+        List<(string, FileStatus)> found = [];
+        foreach (var path in Directory.EnumerateFileSystemEntries(top).Take(MaxEntries))
+        {
+            if (FileStatusStore.Of(path) is { Kind: FileKind.Directory } status) found.Add((path, status));
+        }
+
+        return found;
+    }
+
+    /// <summary>Covers a directory with itself, where these IDs have changed places. It does nothing if the file system cannot.</summary>
+    /// <exception cref="IOException">The kernel refuses.</exception>
+    public static void Mount(PathHandle directory, (uint One, uint Other) users, (uint One, uint Other) groups = default)
+    {
+        var space = UserNamespace.Create(IdExtent.Swap(users.One, users.Other), IdExtent.Swap(groups.One, groups.Other));
+        try
+        {
+            if (MountCalls.CanMap(directory, space)) MountCalls.BindMapped(directory, directory, space);
+        }
+        finally
+        {
+            Native.close(space);
+        }
+    }
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint getxattr(string path, string name, Span<byte> value, nint size);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int lsetxattr(string path, string name, ReadOnlySpan<byte> value, nint size, int flags);
+}
