@@ -13,7 +13,7 @@ public sealed class TaskWatchTests : IAsyncLifetime, IIncomingGrainCallFilter
 {
     private readonly SilentAgent _agent = new();
     private readonly WatchingScheduler _scheduler = new(_ => { });
-    private volatile bool _losesChanges;
+    private volatile bool _frameworkHasGone;
     private volatile bool _endOvertakesAnswer;
     private OneSilo _silo = null!;
     private IFrameworkGrain _framework = null!;
@@ -35,7 +35,11 @@ public sealed class TaskWatchTests : IAsyncLifetime, IIncomingGrainCallFilter
         var slave = grains.Slave(info.Id!.Value);
         var registration = new AgentRegistration { Info = info, Number = 1, Tasks = [running] };
         await slave.Confirm((await slave.Register(registration, grains.CreateObjectReference<IAgentObserver>(_agent))).Epoch);
-        await TimePassesUntil("the task runs", async () => (await _task.Status().Soon())?.State == TaskState.Running);
+        await _silo.WakesUntil("the task runs", async () =>
+        {
+            _silo.Time.Advance(TimeSpan.FromMilliseconds(500));
+            return (await _task.Status().Soon())?.State == TaskState.Running;
+        });
     }
 
     public ValueTask DisposeAsync() => _silo.DisposeAsync();
@@ -51,26 +55,20 @@ public sealed class TaskWatchTests : IAsyncLifetime, IIncomingGrainCallFilter
     [Fact]
     public async Task A_lost_end_is_found_after_the_framework_has_gone()
     {
-        _losesChanges = true;
-        var end = _framework.Shutdown(asker: null);
-        await TimePassesUntil("the framework has ended", () => Task.FromResult(end.IsCompleted));
-        await TimePassesUntil("its grain has gone", async () => await _framework.FindTask(new TaskId("t"), null).Soon() is null);
+        var view = (await _framework.Describe().Soon())!;
+        var killed = Assert.Single(view.Tasks) with { State = TaskState.Killed };
+        await _silo.Grains.Registrar().RemoveFramework(killed.FrameworkId, view with { Tasks = [], CompletedTasks = [killed] }).Soon();
+        _frameworkHasGone = true;
 
         Assert.Equal(TaskState.Killed, (await _task.Status().Soon())?.State);
     }
 
     async Task IIncomingGrainCallFilter.Invoke(IIncomingGrainCallContext context)
     {
-        if (_losesChanges && context.Grain is TaskGrain && context.MethodName == nameof(ITaskGrain.Changed)) return;
-
         await context.Invoke();
-        if (_endOvertakesAnswer && context is { Grain: FrameworkGrain, Result: TaskSummary answer })
-            await _task.Changed(answer with { State = TaskState.Killed });
-    }
+        if (context is not { Grain: FrameworkGrain, Result: TaskSummary answer }) return;
 
-    private Task TimePassesUntil(string expected, Func<Task<bool>> condition) => _silo.WakesUntil(expected, () =>
-    {
-        _silo.Time.Advance(TimeSpan.FromMilliseconds(100));
-        return condition();
-    }).Soon();
+        if (_frameworkHasGone) context.Result = null;
+        if (_endOvertakesAnswer) await _task.Changed(answer with { State = TaskState.Killed });
+    }
 }
