@@ -28,7 +28,7 @@ internal sealed class DiskBrake
     private long _level;
 
     /// <summary>Returns the teams that must pause. That is none if the rest would outlast the measuring.</summary>
-    /// <param name="teams">What those that are not paused have done since the last count.</param>
+    /// <param name="teams">What each has done since the last count.</param>
     /// <param name="taken">The bytes by which the free room has fallen since then.</param>
     /// <param name="within">The time since then.</param>
     /// <param name="free">The bytes that are left.</param>

@@ -40,9 +40,7 @@ internal sealed partial class DiskBrakeService(
     private void Watch(CancellationToken stop)
     {
         var wait = TimeSpan.Zero;
-        while (!stop.WaitHandle.WaitOne(wait)) wait = teams.Running.Any() ? TryLook() : WaitWithoutTeams;
-
-        foreach (var team in teams.FindPaused()) teams.SetPaused(team, false);
+        while (!stop.WaitHandle.WaitOne(wait)) wait = teams.HasRecovered && teams.Running.Any() ? TryLook() : WaitWithoutTeams;
     }
 
     private TimeSpan TryLook()
@@ -69,7 +67,8 @@ internal sealed partial class DiskBrakeService(
         else if (isReached)
         {
             var within = time.GetElapsedTime(at);
-            foreach (var team in DiskBrake.Choose(Count(disk), freeThen - disk.Free, within, disk.Free)) Pause(team, disk);
+            var chosen = DiskBrake.Choose(Count(disk), freeThen - disk.Free, within, disk.Free);
+            foreach (var team in chosen.Except(teams.FindPaused())) Pause(team, disk);
             _alarms.Release();
         }
         else if (time.GetElapsedTime(at) >= settings.Interval || disk.Free > freeThen + (disk.Headroom / 10))
@@ -81,7 +80,7 @@ internal sealed partial class DiskBrakeService(
         return _brake.WaitAt(disk.Free);
     }
 
-    /// <summary>Returns what each team that is not paused has done since the last call.</summary>
+    /// <summary>Returns what each team has done since the last call.</summary>
     private Dictionary<string, DiskWork> Count(DiskState disk)
     {
         var former = _work;
@@ -89,9 +88,8 @@ internal sealed partial class DiskBrakeService(
         _work = running.ToDictionary(one => one.Id, one => DiskWork.Sum(teams.ProcessesOf(one).Select(WorkOf)));
         _lastCount = (time.GetTimestamp(), disk.Free);
 
-        var paused = teams.FindPaused();
         var byTeam = running.GroupBy(one => one.Mark.Cgroup, one => _work[one.Id].Since(former.GetValueOrDefault(one.Id)));
-        return byTeam.Where(team => !paused.Contains(team.Key)).ToDictionary(team => team.Key, DiskWork.Sum);
+        return byTeam.ToDictionary(team => team.Key, DiskWork.Sum);
     }
 
     private void Pause(string team, DiskState disk)

@@ -19,6 +19,9 @@ internal sealed partial class TeamDiskService(
     private (long At, decimal Used)? _lastLook;
     private decimal _excused;
 
+    /// <summary>To a new agent, whatever is on the disk is a rise that has not lasted yet.</summary>
+    private bool _hasLooked;
+
     /// <summary>How many looks in a row have killed or deleted.</summary>
     private int _busyLooks;
 
@@ -28,9 +31,16 @@ internal sealed partial class TeamDiskService(
         lock (_gate)
         {
             var used = DiskUsageStore.Used(settings.WorkDirectory);
+
+            // Until the running containers are known, their bytes would be blamed on others.
+            if (!teams.HasRecovered) return Directory.Exists(TeamDirectory.FolderIn(settings.WorkDirectory)) ? 0 : used;
+
             var isDue = _lastLook is not var (at, usedThen)
                 || time.GetElapsedTime(at) >= settings.Interval || Math.Abs(used - usedThen) > (1 - usedThen) / 10;
             var teamsWrite = teams.Running.Any() || !teams.Ended.IsEmpty;
+            if (!_hasLooked) _pressure.Note(0, teamsWrite, time.GetElapsedTime(0));
+
+            _hasLooked = true;
             if (isDue || !teams.Ended.IsEmpty) Look(used, measuresRunning: isDue);
             return _pressure.Note(Math.Max(0, used - _excused), teamsWrite, time.GetElapsedTime(0));
         }

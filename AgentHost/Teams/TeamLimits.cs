@@ -26,7 +26,10 @@ internal sealed partial class TeamLimits(IsolatorSet isolators, TeamPorts ports,
     private readonly HashSet<string> _warnings = [];
 
     /// <summary>Until then a team's containers are not all known, and its filter stays as the former agent left it.</summary>
-    private bool _hasRecovered;
+    private volatile bool _hasRecovered;
+
+    /// <summary>Whether <see cref="Running"/> has the containers of the former agent.</summary>
+    public bool HasRecovered => _hasRecovered;
 
     public IEnumerable<TeamContainer> Running => _containers.Select(one => one.Value);
 

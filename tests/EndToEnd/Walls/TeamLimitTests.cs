@@ -277,6 +277,28 @@ public sealed class TeamLimitTests
         await _cluster.StopAgent(Host);
     }
 
+    [Fact, Trait("Category", "Long")]
+    public async Task A_new_agent_blames_nobody_before_it_knows_the_running_tasks()
+    {
+        const string Host = "127.0.0.9";
+        var folder = $"{Mesos.Folder}/{Host}";
+        using var disk = SmallDisk.Ext4(folder, megabytes: 1000);
+        await _cluster.AddAgent(Host, "--gc_disk_headroom=0.2 --disk_watch_interval=10ms");
+        await Mesos.Run("job run -", "ada", $"{{id: kept, cpus: 0.1, mem: 64, {On(Host)}, cmd: fallocate -l 110M result}}");
+        var megabytes = (new DriveInfo(folder).AvailableFreeSpace >> 20) - 150;
+        const string Holds = "until [ -e go ]; do sleep 0.1; done; fallocate -l $(cat go)M big; exec sleep 100000";
+        await Mesos.Run("service run -", "bob", $"{{id: holds, cpus: 0.1, mem: 64, {On(Host)}, cmd: '{Holds}'}}");
+        await _cluster.Exec("bob", "holds", $"echo {megabytes} > next; mv next go");
+        await _cluster.Exec("bob", "holds", "test -s big");
+
+        await _cluster.RestartAgent(Host);
+        await _cluster.Exec("bob", "holds", "test -s big");
+
+        Assert.Contains("result", await Mesos.Run("ls kept", "ada"), StringComparison.Ordinal);
+        await Stop("bob", "holds");
+        await _cluster.StopAgent(Host);
+    }
+
     private static string Take(int megabytes) => $"/usr/bin/python3 -c 'held = b\"x\" * ({megabytes} << 20); print(\"held\")'";
 
     private Task<string> Stop(string user, string service) => Mesos.Run($"service stop {service}", user);

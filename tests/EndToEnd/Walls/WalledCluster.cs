@@ -45,7 +45,7 @@ public sealed class WalledCluster : IAsyncLifetime
         _token = (await Mesos.Run($"init --ip=127.0.0.1 {ports} --work_dir=silo")).Split('=')[^1];
 
         // An agent that a test has added and stopped stays out.
-        await Mesos.Start("silo --work_dir=silo --max_machines_out=7");
+        await Mesos.Start("silo --work_dir=silo --max_machines_out=8");
         await Task.WhenAll(AddAgent(A), AddAgent(B), AddTeam("shop", "ada"), AddTeam("ads", "bob"));
     }
 
