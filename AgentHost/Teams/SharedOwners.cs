@@ -28,23 +28,10 @@ internal static class SharedOwners
         var top = isOfProject && FileStatusStore.Of(data)?.Kind == FileKind.Directory ? data : volume;
         if (FileStatusStore.Behind(top) is not { Kind: FileKind.Directory } status) return [];
 
-        var directories = status.UserId == ids.UserId ? TryList(top) : [(top, status)];
+        var directories = status.UserId == ids.UserId ? OwnerSwap.FindGiven(top, ids.UserId) : [(top, status)];
         return directories.Where(one => IsOfImage(one.Status.UserId))
             .Select(one => (one.Status.UserId, IsOfImage(one.Status.GroupId) ? one.Status.GroupId : ids.GroupId, one.Path));
 
         bool IsOfImage(uint id) => TeamIds.IsInRange(id, ids.FirstId);
-    }
-
-    private static List<(string Path, FileStatus Status)> TryList(string top)
-    {
-        try
-        {
-            return OwnerSwap.DirectoriesIn(top);
-        }
-        catch (IOException)
-        {
-            // A running task has replaced the directory.
-            return [];
-        }
     }
 }

@@ -64,7 +64,7 @@ internal static class VolumeOwnership
             foreach (var source in plan.Volumes.Where(one => one.IsStaged).Select(one => one.Source!).Where(path => IsLent(path, ids)))
             {
                 // The user would lose a directory that a container's root has given to it.
-                if (OwnerSwap.DirectoriesIn(source).Exists(one => one.Status.UserId == uid)) continue;
+                if (OwnerSwap.FindGiven(source, ids.UserId).Exists(one => one.Status.UserId == uid)) continue;
 
                 using var volume = PathHandle.OpenDirectory(source);
                 OwnerSwap.Mount(volume, (ids.UserId, uid));

@@ -2,7 +2,7 @@ using MesosOrleans.FileTrees;
 
 namespace MesosOrleans.Launcher;
 
-/// <summary>A directory in a volume that belongs to a user of the team's images. The task gets it through <see cref="OwnerSwap"/>.</summary>
+/// <summary>A volume's directory that belongs to a user of the team's images. The task gets it through <see cref="OwnerSwap"/>.</summary>
 internal sealed record BorrowedVolume(uint UserId, uint GroupId, string Path)
 {
     /// <summary>Reads UID:GID:PATH, or returns null.</summary>

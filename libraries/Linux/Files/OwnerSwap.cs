@@ -13,8 +13,8 @@ internal static partial class OwnerSwap
     /// <summary>Backups and moves keep this namespace. A team that forges the mark affects only its own containers.</summary>
     private const string Attribute = "user.mesos.outside";
 
-    /// <summary>A directory with more entries is no layout that an entry point has made.</summary>
-    private const int MaxEntries = 64;
+    /// <summary>Bounds the work of a launch. An entry point makes only a few.</summary>
+    private const int MaxDirectories = 64;
 
     /// <summary>Whether a task without an image was first.</summary>
     public static bool IsMarked(string directory) => getxattr(directory, Attribute, [], 0) >= 0;
@@ -22,16 +22,14 @@ internal static partial class OwnerSwap
     /// <summary>Follows no link at the end of the path, which the team may have put there.</summary>
     public static void Mark(string directory) => _ = lsetxattr(directory, Attribute, "1"u8, 1, 0);
 
-    /// <summary>The directories in a volume's top, such as the one that a database's entry point gives to its user.</summary>
-    public static List<(string Path, FileStatus Status)> DirectoriesIn(string top)
+    /// <summary>
+    /// Finds the directories that an entry point has given to other users, such as a database's, down to two levels below the top.
+    /// </summary>
+    public static List<(string Path, FileStatus Status)> FindGiven(string top, uint owner)
     {
-        List<(string, FileStatus)> found = [];
-        foreach (var path in Directory.EnumerateFileSystemEntries(top).Take(MaxEntries))
-        {
-            if (FileStatusStore.Of(path) is { Kind: FileKind.Directory } status) found.Add((path, status));
-        }
-
-        return found;
+        var first = DirectoriesIn(top);
+        var second = first.Where(one => one.Status.UserId == owner).SelectMany(one => DirectoriesIn(one.Path));
+        return [.. first.Concat(second).Where(one => one.Status.UserId != owner).Take(MaxDirectories)];
     }
 
     /// <summary>Covers a directory with itself, where these IDs have changed places. It does nothing if the file system cannot.</summary>
@@ -47,6 +45,24 @@ internal static partial class OwnerSwap
         {
             Native.close(space);
         }
+    }
+
+    private static List<(string Path, FileStatus Status)> DirectoriesIn(string directory)
+    {
+        List<(string, FileStatus)> found = [];
+        try
+        {
+            foreach (var path in Directory.EnumerateDirectories(directory).Take(MaxDirectories))
+            {
+                if (FileStatusStore.Of(path) is { Kind: FileKind.Directory } status) found.Add((path, status));
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A running task has removed or replaced it.
+        }
+
+        return found;
     }
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]

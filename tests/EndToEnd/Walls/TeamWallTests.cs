@@ -239,12 +239,13 @@ public sealed class TeamWallTests
         await Deploy(First, Root, Db("{volume: late, path: /late}"));
         await _cluster.Exec("ada", "lent/first", "umask 77; echo early > early/table");
         await _cluster.Exec("ada", "lent/db", "chmod 700 /late; umask 77; echo late > /late/table");
-        await _cluster.Exec("ada", "lent/root", "umask 77; mkdir -p /deep/pg; echo deep > /deep/pg/table; chown -R 999:999 /deep/pg");
+        await _cluster.Exec("ada", "lent/root", "cd /deep; seq 100 300 | xargs touch; umask 77; mkdir -p 18/pg; echo deep > 18/pg/table");
+        await _cluster.Exec("ada", "lent/root", "chown -R 999:999 /deep/18/pg");
 
         var db = Db("{volume: late, path: /late}, {volume: early, path: /early}");
         await Deploy(First, Root, db, $"{{id: dump, {Common}, mounts: [{Late}]}}");
 
-        const string Dump = "umask 77; cp deep/pg/table late/copy; cat seen/table; touch seen/x || echo closed";
+        const string Dump = "umask 77; cp deep/18/pg/table late/copy; cat seen/table; touch seen/x || echo closed";
         Assert.Equal("late\nclosed", await _cluster.Exec("ada", "lent/dump", Dump));
         Assert.Equal("early\ndeep", await _cluster.Exec("ada", "lent/db", "umask 77; cat /early/table /late/copy | tee /early/copy"));
         Assert.Equal("early\ndeep", await _cluster.Exec("ada", "lent/first", "touch early/table; cat early/copy"));
