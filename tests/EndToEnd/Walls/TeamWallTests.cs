@@ -232,7 +232,8 @@ public sealed class TeamWallTests
     [Fact]
     public async Task Tasks_with_and_without_an_image_share_a_projects_volume_whichever_has_it_first()
     {
-        const string Common = "cpus: 0.1, mem: 32, cmd: exec sleep 100000, taskKillGracePeriodSeconds: 0";
+        const string OnA = $"constraints: [[hostname, IS, '{A}']]";
+        const string Common = $"cpus: 0.1, mem: 32, cmd: exec sleep 100000, taskKillGracePeriodSeconds: 0, {OnA}";
         const string Late = "{volume: late, path: late}, {volume: late, path: seen, mode: RO}, {volume: deep, path: deep}";
         const string First = $"{{id: first, {Common}, mounts: [{{volume: early, path: early}}]}}";
         const string Root = $"{{id: root, {Common}, {InImage} mounts: [{{volume: deep, path: /deep}}]}}";
