@@ -6,7 +6,7 @@ namespace MesosOrleans.FileTrees;
 
 /// <summary>
 /// Lets a team's tasks with and without an image share a volume. Whichever comes second sees the files of the first as its own, and what
-/// it creates is stored as the first one's. No file changes its owner under a running task.
+/// it creates is stored as the first one's.
 /// </summary>
 internal static partial class OwnerSwap
 {
