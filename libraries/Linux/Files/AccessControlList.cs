@@ -1,10 +1,11 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using static MesosOrleans.FileTrees.AttributeCalls;
 
 namespace MesosOrleans.FileTrees;
 
 /// <summary>Writes POSIX access control lists.</summary>
-internal static partial class AccessControlList
+internal static class AccessControlList
 {
     public const ushort Search = 1, Read = 5, All = 7;
 
@@ -47,7 +48,7 @@ internal static partial class AccessControlList
             BinaryPrimitives.WriteUInt32LittleEndian(entry[4..], entries[i].Id);
         }
 
-        if (setxattr(directory, "system.posix_acl_access", list, (nuint)list.Length, 0) != 0)
+        if (setxattr(directory, "system.posix_acl_access", list, list.Length, 0) != 0)
             throw new IOException(Marshal.GetLastPInvokeErrorMessage());
     }
 
@@ -59,13 +60,4 @@ internal static partial class AccessControlList
         _ = removexattr(directory, "system.posix_acl_access");
         _ = removexattr(directory, "system.posix_acl_default");
     }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int removexattr(string path, string name);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint getxattr(string path, string name, Span<byte> value, nint size);
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int setxattr(string path, string name, byte[] value, nuint size, int flags);
 }

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using MesosOrleans.Linux;
 using Microsoft.Win32.SafeHandles;
+using static MesosOrleans.FileTrees.AttributeCalls;
 
 namespace MesosOrleans.FileTrees;
 
@@ -114,15 +115,6 @@ internal static partial class OwnerNotes
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int fchownat(SafeFileHandle file, string name, uint user, uint group, int flags);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint getxattr(string path, string name, Span<byte> value, nint size);
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int setxattr(string path, string name, ReadOnlySpan<byte> value, nint size, int flags);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int removexattr(string path, string name);
 
     /// <summary>By the IDs inside the namespace.</summary>
     private readonly record struct Owner(uint User, uint Group, UnixFileMode SetIds);

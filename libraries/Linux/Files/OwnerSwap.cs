@@ -1,6 +1,6 @@
-using System.Runtime.InteropServices;
 using MesosOrleans.Launcher;
 using MesosOrleans.Linux;
+using static MesosOrleans.FileTrees.AttributeCalls;
 
 namespace MesosOrleans.FileTrees;
 
@@ -8,7 +8,7 @@ namespace MesosOrleans.FileTrees;
 /// Lets a team's tasks with and without an image share a volume. Whichever comes second sees the files of the first as its own, and what
 /// it creates is stored as the first one's.
 /// </summary>
-internal static partial class OwnerSwap
+internal static class OwnerSwap
 {
     /// <summary>Backups and moves keep this namespace. A team that forges the mark affects only its own containers.</summary>
     private const string Attribute = "user.mesos.outside";
@@ -64,10 +64,4 @@ internal static partial class OwnerSwap
 
         return found;
     }
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint getxattr(string path, string name, Span<byte> value, nint size);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int lsetxattr(string path, string name, ReadOnlySpan<byte> value, nint size, int flags);
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using static MesosOrleans.FileTrees.AttributeCalls;
 
 namespace MesosOrleans.FileTrees;
 
@@ -61,7 +62,7 @@ internal sealed partial class OwnerTransfer
     private static uint[]? ReadNote(string directory)
     {
         var note = new uint[2];
-        return getxattr(directory, NextOwnerAttribute, note, NoteBytes) == NoteBytes ? note : null;
+        return getxattr(directory, NextOwnerAttribute, MemoryMarshal.AsBytes(note.AsSpan()), NoteBytes) == NoteBytes ? note : null;
     }
 
     private static void Transfer(DirectoryHandle top, uint user, uint group, bool takesRoots, uint? takenRange)
@@ -69,7 +70,7 @@ internal sealed partial class OwnerTransfer
         var status = FileStatusStore.Behind(top.ProcPath) ?? throw Failure(RawName.Of("."));
         if (status.UserId != user || takesRoots || takenRange is not null)
         {
-            _ = setxattr(top.ProcPath, NextOwnerAttribute, [user, group], NoteBytes, 0);
+            _ = setxattr(top.ProcPath, NextOwnerAttribute, MemoryMarshal.AsBytes<uint>([user, group]), NoteBytes, 0);
             new OwnerTransfer(status, user, group, takesRoots, takenRange).GiveContent(top);
         }
 
@@ -130,13 +131,4 @@ internal sealed partial class OwnerTransfer
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int fchownat(SafeFileHandle file, string name, uint user, uint group, int flags);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint getxattr(string path, string name, Span<uint> value, nint size);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int setxattr(string path, string name, ReadOnlySpan<uint> value, nint size, int flags);
-
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int removexattr(string path, string name);
 }

@@ -10,7 +10,8 @@ internal readonly record struct IdExtent(uint Inside, uint Outside, uint Count)
     {
         if (one == other) return [new(0, 0, uint.MaxValue)];
 
-        var (low, high) = (Math.Min(one, other), Math.Max(one, other));
+        var low = Math.Min(one, other);
+        var high = Math.Max(one, other);
         List<IdExtent> map = [Kept(0, low), new(low, high, 1), Kept(low + 1, high), new(high, low, 1), Kept(high + 1, uint.MaxValue)];
         return map.FindAll(extent => extent.Count > 0);
 
