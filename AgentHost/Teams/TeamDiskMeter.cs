@@ -19,8 +19,8 @@ internal sealed record DiskState(long Total, long Free, long Headroom, long Byte
 /// <summary>Measures what a team's container has written to the agent's disk.</summary>
 internal sealed class TeamDiskMeter(TeamDiskSettings settings)
 {
-    public static long Measure(string directory, long bytesPerFile) =>
-        (long)Containerizers.Isolators.DiskUsageStore.Of(directory, (ulong)bytesPerFile);
+    public static long Measure(string directory, long bytesPerFile, Predicate<string>? isLeftOut = null) =>
+        (long)Containerizers.Isolators.DiskUsageStore.Of(directory, (ulong)bytesPerFile, isLeftOut);
 
     public static long BytesOf(Resources resources) => (long)(ResourceLimits.Request(resources, "disk") * (1 << 20));
 
@@ -39,12 +39,18 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
         return new(total, free, (long)(settings.Headroom * total), inodes == 0 ? 0 : total / inodes);
     }
 
-    /// <summary>Its sandbox, and what it has written over an OCI image. Logs within the agent's rotation do not count.</summary>
+    /// <summary>Its sandbox, and what it has written over an OCI image.</summary>
     public long OwnBytesOf(TeamContainer container, long bytesPerFile)
     {
         var bundle = Path.Combine(settings.WorkDirectory, "containerizer", "bundles", container.Id.Value);
-        var logs = Math.Min(LogBytesIn(container.Sandbox), settings.LogBytes);
-        return Math.Max(0, Measure(container.Sandbox, bytesPerFile) - logs) + Measure(bundle, bytesPerFile);
+        return SandboxBytesOf(container.Sandbox, bytesPerFile) + Measure(bundle, bytesPerFile);
+    }
+
+    /// <summary>Logs within the agent's rotation do not count. They grow meanwhile, so each file is measured only once.</summary>
+    public long SandboxBytesOf(string sandbox, long bytesPerFile)
+    {
+        var beyondRotation = Math.Max(0, LogBytesIn(sandbox, bytesPerFile) - settings.LogBytes);
+        return Measure(sandbox, bytesPerFile, isLeftOut: IsLog) + beyondRotation;
     }
 
     /// <summary>What these processes hold open on the agent's disk, although it has no name any more.</summary>
@@ -72,12 +78,15 @@ internal sealed class TeamDiskMeter(TeamDiskSettings settings)
         static bool IsDeleted(string path) => new FileInfo(path).LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
     }
 
-    private static long LogBytesIn(string sandbox)
+    private static long LogBytesIn(string sandbox, long bytesPerFile)
     {
         try
         {
             var logs = Directory.EnumerateFiles(sandbox, "std*").Where(path => IsLog(Path.GetFileName(path)));
-            return logs.Sum(path => (long)(FileStatusStore.Of(path)?.AllocatedBytes ?? 0));
+
+            // A rotation can show one file under two names.
+            var files = logs.Select(path => FileStatusStore.Of(path)).OfType<FileStatus>().DistinctBy(status => status.Location);
+            return files.Sum(status => Math.Max(bytesPerFile, (long)status.AllocatedBytes));
         }
         catch (IOException)
         {

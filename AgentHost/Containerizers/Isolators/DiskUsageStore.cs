@@ -8,10 +8,15 @@ internal static class DiskUsageStore
     /// <summary>Each level holds a descriptor and a stack frame.</summary>
     private const int MaxDepth = 1000;
 
-    /// <summary>Bytes; links are not followed, and what vanishes or refuses while we look is passed over.</summary>
-    public static ulong Of(string directory, ulong minPerFile = 0) => Measure(() => DirectoryHandle.Open(directory), [], 0, minPerFile);
+    /// <summary>Bytes; links and mounts are not followed, and what vanishes or refuses while we look is passed over.</summary>
+    /// <param name="directory">To measure.</param>
+    /// <param name="minPerFile">What each file counts at least.</param>
+    /// <param name="isLeftOut">Is asked about the name of each regular file at the top.</param>
+    public static ulong Of(string directory, ulong minPerFile = 0, Predicate<string>? isLeftOut = null) =>
+        Measure(() => DirectoryHandle.Open(directory), [], 0, minPerFile, isLeftOut);
 
-    private static ulong Measure(Func<DirectoryHandle?> open, HashSet<FileLocation> seen, int depth, ulong minPerFile)
+    private static ulong Measure(
+        Func<DirectoryHandle?> open, HashSet<FileLocation> seen, int depth, ulong minPerFile, Predicate<string>? isLeftOut = null)
     {
         var sum = 0UL;
         try
@@ -20,7 +25,8 @@ internal static class DiskUsageStore
             foreach (var name in directory?.List() ?? [])
             {
                 var path = new RawName($"{directory!.ProcPath}/{name.Bytes}");
-                if (FileStatusStore.Of(path) is not { } status) continue;
+                if (FileStatusStore.Of(path) is not { IsMountRoot: false } status) continue;
+                if (status.Kind == FileKind.File && isLeftOut?.Invoke(name.Bytes) == true) continue;
 
                 if (status.Links < 2 || seen.Add(status.Location)) sum += Math.Max(status.AllocatedBytes, minPerFile);
 
