@@ -35,7 +35,7 @@ internal static class ContainerizerHosting
         if (plan.HasMesos)
         {
             // Opened now, so that what cannot be is told before anything else; by a factory, so that it is disposed with the host.
-            var isolators = IsolatorHosting.Open(flags, TimeProvider.System, gpus);
+            var isolators = IsolatorHosting.Open(flags, workDirectory, TimeProvider.System, gpus);
             services.AddSingleton(_ => isolators).AddSingleton<SpareLaunchersService>().AddSingleton<MesosContainerizerClient>();
         }
 

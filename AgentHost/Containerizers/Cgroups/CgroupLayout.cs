@@ -22,6 +22,9 @@ internal sealed record CgroupLayout(CgroupVersion Version, string Hierarchy, str
     /// <summary>Set for the containers of a team, whose root lies beside the agent's. Their launchers stay in the agent's.</summary>
     public string? Team { get; init; }
 
+    /// <summary>Of the agent that owns the containers.</summary>
+    public string WorkDirectory { get; init; } = "";
+
     public string OwnRoot => Team is null ? Root : $"{Root}.{Team}";
 
     /// <summary>The teams that have a root.</summary>

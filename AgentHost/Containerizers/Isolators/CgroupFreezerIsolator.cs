@@ -19,6 +19,7 @@ internal sealed class CgroupFreezerIsolator(CgroupLayout layout) : IIsolator
     {
         var isolation = new Isolation(layout, spec.Id);
         isolation.Create(spec.Resources);
+        CgroupOwner.Note(layout.Of(Controller, spec.Id), layout.WorkDirectory);
         return isolation;
     }
 

@@ -64,7 +64,9 @@ internal abstract class CgroupIsolation(CgroupLayout layout, ContainerId contain
             let container = new ContainerId(name)
             where name is not (CgroupLayout.Slave or CgroupLayout.Launchers) && !known.Contains(container)
             where layout.Team is null || !name.StartsWith(CgroupLayout.RuntimePrefix, StringComparison.Ordinal)
-            select CgroupStore.Destroy(layout.Of(controller, container), layout.Of(CgroupFreezerIsolator.Controller, container));
+            let freezer = layout.Of(CgroupFreezerIsolator.Controller, container)
+            where !CgroupOwner.IsAnothers(freezer, layout.WorkDirectory)
+            select CgroupStore.Destroy(layout.Of(controller, container), freezer);
         return Task.WhenAll(unknown);
     }
 }

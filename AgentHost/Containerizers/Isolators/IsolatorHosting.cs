@@ -9,16 +9,17 @@ namespace MesosOrleans.AgentHost.Containerizers.Isolators;
 internal static class IsolatorHosting
 {
     /// <exception cref="IsolatorException">This machine cannot isolate so; the message says what to change.</exception>
-    public static IsolatorSet Open(FlagValues flags, TimeProvider time, Gpus.GpuInventory? gpus = null)
+    public static IsolatorSet Open(FlagValues flags, string workDirectory, TimeProvider time, Gpus.GpuInventory? gpus = null)
     {
         var names = IsolatorSet.NamesOf(flags.Get(IsolationFlags.Isolation));
         var subsystems = flags.Get(IsolationFlags.SlaveSubsystems) ?? [];
         var hasFreezer = flags.Get(IsolationFlags.Launcher) == "linux" || names.SelectMany(ControllersOf).Any();
         var controllers = (hasFreezer ? CgroupFreezerIsolator.Controllers : [])
             .Concat(names.SelectMany(ControllersOf)).Concat(subsystems).Distinct().ToArray();
+        var hierarchy = Path.TrimEndingDirectorySeparator(flags.Get(IsolationFlags.CgroupsHierarchy));
         var layout = controllers.Length == 0
             ? null
-            : CgroupSetupService.Open(Path.TrimEndingDirectorySeparator(flags.Get(IsolationFlags.CgroupsHierarchy)), flags.Get(IsolationFlags.CgroupsRoot), controllers);
+            : CgroupSetupService.Open(hierarchy, flags.Get(IsolationFlags.CgroupsRoot), controllers) with { WorkDirectory = workDirectory };
         if (layout is not null) CgroupSetupService.JoinSlave(layout, subsystems);
 
         var processes = new ProcessForestService(time);

@@ -1,6 +1,7 @@
 using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.Launcher;
 using MesosOrleans.Linux;
+using MesosOrleans.Protocol;
 using MesosOrleans.Tests.Agent.Launcher;
 using Xunit;
 
@@ -82,6 +83,27 @@ public sealed class ContainerRecoveryTests
         Assert.False(Directory.Exists(scene.Layout.Of("freezer", unknown.Id)));
         Assert.False(after.Ended.IsCompleted);
         Assert.Equal(stays.Pid, after.Pid);
+    }
+
+    [Fact]
+    public async Task An_agent_that_shares_the_root_leaves_anothers_container_until_its_work_directory_is_gone()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "cgroups need root");
+        await using var scene = new ContainerScene("cgroups/cpu,cgroups/mem");
+        var other = Directory.CreateDirectory($"{scene.Directory}/other");
+        scene.RestartIsolators(other.FullName);
+        var foreign = await scene.Launch(scene.Checkpointing("exec sleep 600"));
+        scene.RestartIsolators();
+        var own = scene.Checkpointing("exec sleep 600");
+        await scene.Launch(own);
+
+        await scene.Recover(own);
+        Assert.True(Directory.Exists(scene.Layout.Of("memory", foreign.Id)));
+        Assert.False(foreign.Ended.IsCompleted);
+
+        other.Delete();
+        foreach (var isolator in scene.Isolators.All) await isolator.CleanUpAllBut(new HashSet<ContainerId> { own.Id });
+        Assert.Equal(9, (await foreign.Ended).Exit.Signal);
     }
 
     [Fact]

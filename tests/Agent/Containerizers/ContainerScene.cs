@@ -23,7 +23,7 @@ internal sealed class ContainerScene : IAsyncDisposable
     private readonly ConcurrentQueue<IContainer> _containers = [];
     private readonly TaskLauncherClient _launcher = new(NullLogger<TaskLauncherClient>.Instance);
     private readonly FetcherService _fetcher;
-    private readonly Func<IsolatorSet> _openIsolators;
+    private readonly Func<string, IsolatorSet> _openIsolators;
     private readonly SpareLaunchersService _spares;
 
     public ContainerScene(string isolation, params string[] flags)
@@ -32,8 +32,9 @@ internal sealed class ContainerScene : IAsyncDisposable
         var values = AgentFlags.Set.Parse(["--master=h:1", $"--isolation={isolation}", $"--cgroups_root={_root}", .. flags]);
         _fetcher = new FetcherService(new FetchSettings(), _launcher, TimeProvider.System);
         _spares = new SpareLaunchersService(_launcher, TimeProvider.System);
-        _openIsolators = () => IsolatorHosting.Open(values, TimeProvider.System, MesosOrleans.AgentHost.Gpus.GpuInventory.Open(values));
-        Isolators = _openIsolators();
+        _openIsolators = work =>
+            IsolatorHosting.Open(values, work, TimeProvider.System, MesosOrleans.AgentHost.Gpus.GpuInventory.Open(values));
+        Isolators = _openIsolators(Directory);
         Layout = KernelCgroups.Layout(_root);
     }
 
@@ -100,10 +101,10 @@ internal sealed class ContainerScene : IAsyncDisposable
         return found;
     }
 
-    public void RestartIsolators()
+    public void RestartIsolators(string? workDirectory = null)
     {
         Isolators.Dispose();
-        Isolators = _openIsolators();
+        Isolators = _openIsolators(workDirectory ?? Directory);
     }
 
     public string Output(IContainer container) => File.ReadAllText(Path.Combine(Directory, container.Id.Value, "stdout"));
