@@ -13,8 +13,8 @@ namespace MesosOrleans.AgentHost.Teams;
 /// <summary>Gives orders to one team's spawner, and starts one if none listens. <see cref="SpawnHeader"/> has the protocol.</summary>
 /// <param name="folder">Only root can enter it.</param>
 /// <param name="name">Of the socket there.</param>
-/// <param name="launcher">The command line of a launcher, without its arguments.</param>
-internal sealed class TeamSpawner(string folder, string name, IReadOnlyList<string> launcher) : IDisposable
+/// <param name="spawner">The command line that starts one.</param>
+internal sealed class TeamSpawner(string folder, string name, string[] spawner) : IDisposable
 {
     private const int Attempts = 3, Backlog = 4096, BrokenPipe = 32, ConnectionReset = 104;
 
@@ -131,12 +131,12 @@ internal sealed class TeamSpawner(string folder, string name, IReadOnlyList<stri
             BlockedSignals = [Native.SigChld],
         };
         var variables = ChildEnvironment.Tool.ReadEntries();
-        var errno = ProcessSpawner.Start(launcher[0], [.. launcher, SpawnHeader.Mode], variables, options, out var pid);
+        var errno = ProcessSpawner.Start(spawner[0], spawner, variables, options, out var pid);
         Native.close(theirs);
         if (errno != 0)
         {
             Native.close(ours);
-            throw new LaunchFailedException($"cannot start {launcher[0]}", errno);
+            throw new LaunchFailedException($"cannot start {spawner[0]}", errno);
         }
 
         _ = Reap(pid, ours, _disposed.Token);

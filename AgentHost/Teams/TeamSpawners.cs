@@ -28,7 +28,7 @@ internal sealed partial class TeamSpawners(string workDirectory, TaskLauncherCli
         foreach (var spawner in _spawners.Values) spawner.Dispose();
     }
 
-    private TeamSpawner Open(uint firstId) => new(_folder, $"{firstId}.sock", launcher.Program);
+    private TeamSpawner Open(uint firstId) => new(_folder, $"{firstId}.sock", [.. launcher.Program, SpawnHeader.Mode, workDirectory]);
 
     [LoggerMessage(7864, LogLevel.Warning, "Teams can reach each other's abstract Unix sockets, because this kernel lacks Landlock 6")]
     private static partial void LogNoScope(ILogger log);

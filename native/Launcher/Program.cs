@@ -9,7 +9,7 @@ internal static unsafe class Program
 
     private static int Main(string[] args)
     {
-        if (args is [SpawnHeader.Mode]) return new Spawner().Run();
+        if (args is [SpawnHeader.Mode, var workDirectory]) return new Spawner(workDirectory).Run();
 
         args = [.. args, .. HiddenArguments.Decode(Command.ReadEnvironment())];
 

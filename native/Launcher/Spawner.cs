@@ -5,11 +5,11 @@ using MesosOrleans.Linux;
 namespace MesosOrleans.Launcher;
 
 /// <summary>
-/// Starts all processes of one team on one agent, so that they share a Landlock domain. A domain can only be inherited, and this process
-/// keeps it across restarts of the agent. It ends once it has no descendants, and either its agent has ended or no order has come for
-/// a while.
+/// Starts all processes of one team on one agent, so that they share a Landlock domain and an <see cref="AllocationGate"/>. Both can
+/// only be inherited, and this process keeps them across restarts of the agent. It ends once it has no descendants, and either its agent
+/// has ended or no order has come for a while.
 /// </summary>
-internal sealed unsafe class Spawner
+internal sealed unsafe class Spawner(string workDirectory)
 {
     /// <summary>The agent that has started this process holds the other end of its input.</summary>
     private const int AgentFd = 0, ListenerFd = 3;
@@ -24,27 +24,30 @@ internal sealed unsafe class Spawner
         Native.KeepDescriptorsFromCommand(ListenerFd);
         if (!Native.AdoptOrphans() || !Landlock.ScopeSockets()) return CannotScope;
 
-        Serve(signals);
+        Serve(signals, new(workDirectory));
         return 0;
     }
 
-    private void Serve(int signals)
+    private void Serve(int signals, AllocationGate gate)
     {
-        const int count = 3;
+        const int count = 4;
         var fds = stackalloc Native.PollFd[count];
         fds[0] = new() { Fd = ListenerFd, Events = Native.PollIn };
         fds[1] = new() { Fd = signals, Events = Native.PollIn };
         fds[2] = new() { Fd = AgentFd, Events = Native.PollIn };
+        fds[3] = new() { Fd = gate.Listener, Events = Native.PollIn };
         Span<byte> pending = stackalloc byte[1024];
         for (var isBusy = false; isBusy || fds[2].Fd >= 0; isBusy = Reap())
         {
-            var ready = Native.poll(fds, count, isBusy ? Timeout.Infinite : IdleMilliseconds);
-            if (ready == 0) break;
-            if (ready < 0) continue;
+            var untilNextCall = gate.Advance();
+            var ready = Native.poll(fds, count, isBusy ? untilNextCall : IdleMilliseconds);
+            if (ready == 0 && !isBusy) break;
+            if (ready <= 0) continue;
 
             if (fds[0].Revents != 0) TakeOrder();
             if (fds[1].Revents != 0) Descriptors.Read(signals, pending);
             if (fds[2].Revents != 0) fds[2].Fd = -1;
+            if (fds[3].Revents != 0) gate.Receive();
         }
     }
 

@@ -10,6 +10,8 @@ internal readonly partial record struct FileSystemStatus(
     private const int BlockSizeAt = 1, BlocksAt = 2, AvailableBlocksAt = 4, InodesAt = 5, AvailableInodesAt = 7, FlagsAt = 9, Words = 16;
     private const ulong ReadOnlyFlag = 1;
 
+    public ulong Bytes { get; init; }
+
     /// <summary>Returns null if the path cannot be reached.</summary>
     public static FileSystemStatus? Of(string path)
     {
@@ -18,7 +20,10 @@ internal readonly partial record struct FileSystemStatus(
 
         var availableBytes = words[AvailableBlocksAt] * words[BlockSizeAt];
         var isReadOnly = (words[FlagsAt] & ReadOnlyFlag) != 0;
-        return new FileSystemStatus(words[BlocksAt], availableBytes, words[InodesAt], words[AvailableInodesAt], isReadOnly);
+        return new FileSystemStatus(words[BlocksAt], availableBytes, words[InodesAt], words[AvailableInodesAt], isReadOnly)
+        {
+            Bytes = words[BlocksAt] * words[BlockSizeAt],
+        };
     }
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]

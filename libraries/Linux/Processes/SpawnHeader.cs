@@ -12,7 +12,7 @@ namespace MesosOrleans.Linux;
 [StructLayout(LayoutKind.Sequential)]
 internal struct SpawnHeader
 {
-    /// <summary>The first argument of <c>mesos-launcher</c> that makes it a spawner.</summary>
+    /// <summary>The first argument of <c>mesos-launcher</c> that makes it a spawner. The second is the agent's work directory.</summary>
     public const string Mode = "--spawner";
 
     /// <summary>The answer to an order that joins a container which the spawner does not have.</summary>

@@ -3,6 +3,7 @@ using MesosOrleans.AgentHost.Containerizers.Mesos;
 using MesosOrleans.AgentHost.Teams;
 using MesosOrleans.Launcher;
 using MesosOrleans.Linux;
+using MesosOrleans.Tests.Support;
 using Xunit;
 
 namespace MesosOrleans.Tests.Agent.Launcher;
@@ -69,12 +70,26 @@ public sealed class TeamSpawnerTests : IDisposable
         Assert.Contains("missing: No such file", failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory, InlineData("work", 1), InlineData("own", 0)]
+    public async Task A_task_cannot_allocate_the_agents_whole_disk_but_any_other(string place, int exitCode)
+    {
+        using var agents = new SmallDisk(_sandbox.File("work"), megabytes: 4);
+        using var own = new SmallDisk(_sandbox.File("own"), megabytes: 5);
+        var script = $"cd {_sandbox.File(place)}; for n in 1 2 3; do fallocate -l 20K $n; done; ls; fallocate -l 4000K all";
+
+        using var task = Launch(Route("shop", "database"), script);
+
+        Assert.Equal(exitCode, (await task.Exited).ExitCode);
+        Assert.Equal("1\n2\n3\n", _sandbox.Stdout);
+        Assert.Equal(20 << 10, new FileInfo($"{_sandbox.File(place)}/3").Length);
+    }
+
     private static int SpawnerOf(LaunchedTask task) => ProcessStatStore.Read(task.LauncherPid)!.Parent;
 
     /// <summary>Each has a client of its own, as a new agent would.</summary>
     private SpawnRoute Route(string team, string container, bool joins = false)
     {
-        _clients.Add(new(_sandbox.File("spawners"), team, _sandbox.Launcher.Program));
+        _clients.Add(new(_sandbox.File("spawners"), team, [.. _sandbox.Launcher.Program, SpawnHeader.Mode, _sandbox.File("work")]));
         return new(_clients[^1], new(container), joins);
     }
 

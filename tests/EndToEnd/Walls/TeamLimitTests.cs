@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using MesosOrleans.Tests.Support;
 using Xunit;
 using static MesosOrleans.Tests.EndToEnd.Walls.WalledCluster;
@@ -138,7 +139,9 @@ public sealed class TeamLimitTests
 
         var answer = await _cluster.TryJob("bob", name, script, fields + "disk: 4,");
 
-        Assert.Matches(@"Disk usage \([56]\d\d\dKB\) exceeds quota \(4096KB\)", answer.Errors);
+        // The agent may measure the file before it is whole. With the log, the usage would be above 7800 KB.
+        var isLimited = Regex.IsMatch(answer.Errors, @"Disk usage \([456]\d\d\dKB\) exceeds quota \(4096KB\)");
+        Assert.True(isLimited, answer.Errors);
     }
 
     [Fact]
@@ -229,6 +232,35 @@ public sealed class TeamLimitTests
 
         // This leaves a little less than the headroom.
         long MegabytesToFill() => (new DriveInfo($"{Mesos.Folder}/{C}").AvailableFreeSpace >> 20) - 12;
+    }
+
+    [Fact]
+    public async Task No_call_of_fallocate_takes_the_room_of_other_teams()
+    {
+        const string Host = "127.0.0.10";
+        using var disk = SmallDisk.Ext4($"{Mesos.Folder}/{Host}", megabytes: 1000);
+        await _cluster.AddAgent(Host);
+        const string Syncs = "while dd if=/dev/zero of=new bs=64k count=1 conv=fsync status=none; do rm new; done";
+        await Mesos.Run("service run -", "ada", $"{{id: steady, cpus: 0.1, mem: 64, {On(Host)}, cmd: '{Syncs}'}}");
+        var tasks = await Mesos.Tasks("steady", "ada");
+
+        // ext4 would keep the blocks of the call that fails.
+        const string Asks = "fallocate -l 1M /dev/shm/memory; fallocate -l 8M /tmp/small; fallocate -l 2G /tmp/all; "
+            + "du -m /dev/shm/memory /tmp/small /tmp/all | cut -f1 | xargs; rm /tmp/small";
+        foreach (var (name, fields) in new[] { ("asks", ""), ("asks-in-image", InImage) })
+        {
+            await Mesos.Run("job run -", "bob", $"{{id: {name}, cpus: 0.1, mem: 64, {On(Host)}, {fields} cmd: '{Asks}'}}");
+            Assert.Equal("1 8 0", await Mesos.Run($"logs {name}", "bob"));
+            Assert.Contains("No space left", await Mesos.Run($"logs {name} --stderr", "bob"), StringComparison.Ordinal);
+        }
+
+        const string Loops = "for n in 1 2 3 4; do (i=0; while true; do i=$((i+1)); fallocate -l 5M f$n.$i; done) & done; wait";
+        var filler = await Mesos.Try("job run -", "bob", $"{{id: loops, cpus: 1, mem: 64, {On(Host)}, cmd: '{Loops}'}}");
+
+        Assert.Contains("above its disk and volumes", filler.Errors, StringComparison.Ordinal);
+        Assert.Equal(tasks, await Mesos.Tasks("steady", "ada"));
+        await Stop("ada", "steady");
+        await _cluster.StopAgent(Host);
     }
 
     [Theory, InlineData("127.0.0.6", ""), InlineData("127.0.0.7", InImage), Trait("Category", "Long")]
