@@ -36,19 +36,22 @@ internal sealed unsafe class Spawner(string workDirectory)
         fds[1] = new() { Fd = signals, Events = Native.PollIn };
         fds[2] = new() { Fd = AgentFd, Events = Native.PollIn };
         fds[3] = new() { Fd = gate.Listener, Events = Native.PollIn };
-        Span<byte> pending = stackalloc byte[1024];
         for (var isBusy = false; isBusy || fds[2].Fd >= 0; isBusy = Reap())
         {
             var untilNextCall = gate.Advance();
             var ready = Native.poll(fds, count, isBusy ? untilNextCall : IdleMilliseconds);
             if (ready == 0 && !isBusy) break;
-            if (ready <= 0) continue;
-
-            if (fds[0].Revents != 0) TakeOrder();
-            if (fds[1].Revents != 0) Descriptors.Read(signals, pending);
-            if (fds[2].Revents != 0) fds[2].Fd = -1;
-            if (fds[3].Revents != 0) gate.Receive();
+            if (ready > 0) Attend(fds, gate);
         }
+    }
+
+    private void Attend(Native.PollFd* fds, AllocationGate gate)
+    {
+        Span<byte> pending = stackalloc byte[1024];
+        if (fds[0].Revents != 0) TakeOrder();
+        if (fds[1].Revents != 0) Descriptors.Read(fds[1].Fd, pending);
+        if (fds[2].Revents != 0) fds[2].Fd = -1;
+        if (fds[3].Revents != 0) gate.Receive();
     }
 
     private static void Answer(int connection, int number) => UnixSocket.Send(connection, MemoryMarshal.AsBytes([number]));
