@@ -32,14 +32,18 @@ internal sealed class DiskBrake
     /// <param name="taken">The bytes by which the free room has fallen since then.</param>
     /// <param name="within">The time since then.</param>
     /// <param name="free">The bytes that are left.</param>
-    public static List<string> Choose(Dictionary<string, DiskWork> teams, long taken, TimeSpan within, long free)
+    /// <param name="keepsFalling">Whether the last count was at the level before.</param>
+    public static List<string> Choose(Dictionary<string, DiskWork> teams, long taken, TimeSpan within, long free, bool keepsFalling)
     {
         if (taken <= 0 || taken * (Measuring / within) < free) return [];
 
         var writers = teams.Where(team => team.Value.Written >= taken / 4).ToList();
         if (writers.Sum(team => team.Value.Written) >= taken / 2) return writers.ConvertAll(team => team.Key);
 
-        // New inodes and fallocate dirty few pages, but they keep the kernel busy. A wrong guess is mended at the next level.
+        // One step, such as a large fallocate, says nothing against a busy team.
+        if (!keepsFalling) return [];
+
+        // New inodes and small allocations dirty few pages, but they keep the kernel busy. A wrong guess is mended at the next level.
         var busy = teams.Where(team => team.Value.SystemTicks > 0).OrderByDescending(team => team.Value.SystemTicks);
         return [.. busy.Take(1).Select(team => team.Key)];
     }

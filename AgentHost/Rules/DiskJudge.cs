@@ -2,7 +2,7 @@ namespace MesosOrleans.AgentHost.Teams;
 
 /// <summary>
 /// Says which teams a filling disk costs: first the one that takes most without having asked, and then each that goes on to take what is
-/// left. A team that only holds what it had before loses nothing for another's fault. Not safe for several threads.
+/// left. Any other team that only holds what it had before loses nothing. Not safe for several threads.
 /// </summary>
 internal sealed class DiskJudge
 {

@@ -14,7 +14,7 @@ internal sealed partial class DiskBrakeService(
     private readonly DiskBrake _brake = new();
     private readonly SemaphoreSlim _alarms = new(0);
     private Dictionary<ContainerId, DiskWork> _work = [];
-    private (long At, long Free)? _lastCount;
+    private (long At, long Free, bool IsAtLevel)? _lastCount;
 
     /// <summary>Returns true as soon as the disk has fallen to a level of the brake, or false after the timeout.</summary>
     public Task<bool> WaitForAlarm(TimeSpan timeout, CancellationToken cancel) => _alarms.WaitAsync(timeout, cancel);
@@ -60,14 +60,14 @@ internal sealed partial class DiskBrakeService(
     {
         var disk = meter.Describe(DiskUsageStore.Used(settings.WorkDirectory));
         var isReached = _brake.Note(disk.Free, disk.Headroom);
-        if (_lastCount is not var (at, freeThen))
+        if (_lastCount is not var (at, freeThen, wasAtLevel))
         {
             Count(disk);
         }
         else if (isReached)
         {
             var within = time.GetElapsedTime(at);
-            var chosen = DiskBrake.Choose(Count(disk), freeThen - disk.Free, within, disk.Free);
+            var chosen = DiskBrake.Choose(Count(disk, isAtLevel: true), freeThen - disk.Free, within, disk.Free, keepsFalling: wasAtLevel);
             foreach (var team in chosen.Except(teams.FindPaused())) Pause(team, disk);
             _alarms.Release();
         }
@@ -81,12 +81,12 @@ internal sealed partial class DiskBrakeService(
     }
 
     /// <summary>Returns what each team has done since the last call.</summary>
-    private Dictionary<string, DiskWork> Count(DiskState disk)
+    private Dictionary<string, DiskWork> Count(DiskState disk, bool isAtLevel = false)
     {
         var former = _work;
         var running = teams.Running.ToList();
         _work = running.ToDictionary(one => one.Id, one => DiskWork.Sum(teams.ProcessesOf(one).Select(WorkOf)));
-        _lastCount = (time.GetTimestamp(), disk.Free);
+        _lastCount = (time.GetTimestamp(), disk.Free, isAtLevel);
 
         var byTeam = running.GroupBy(one => one.Mark.Cgroup, one => _work[one.Id].Since(former.GetValueOrDefault(one.Id)));
         return byTeam.ToDictionary(team => team.Key, DiskWork.Sum);

@@ -47,9 +47,17 @@ public sealed class DiskBrakeTests
             ["lab"] = new(lab * Megabyte, SystemTicks: 90),
         };
 
-        var chosen = DiskBrake.Choose(teams, taken * Megabyte, TimeSpan.FromSeconds(10), free: 499 * Megabyte);
+        var chosen = DiskBrake.Choose(teams, taken * Megabyte, TimeSpan.FromSeconds(10), free: 499 * Megabyte, keepsFalling: true);
 
         Assert.Equal(paused, string.Join(' ', chosen));
+    }
+
+    [Fact]
+    public void One_fall_that_no_writer_explains_pauses_no_busy_team()
+    {
+        Dictionary<string, DiskWork> teams = new() { ["busy"] = new(Written: 0, SystemTicks: 90) };
+
+        Assert.Empty(DiskBrake.Choose(teams, 2000 * Megabyte, TimeSpan.FromSeconds(1), free: 100 * Megabyte, keepsFalling: false));
     }
 
     private long[] Reached(params long[] megabytes) => [.. megabytes.Where(free => _brake.Note(free * Megabyte, Headroom))];
