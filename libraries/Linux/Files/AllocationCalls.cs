@@ -14,7 +14,7 @@ internal readonly struct AllocationCall
     [FieldOffset(56)] public readonly long Length;
 }
 
-/// <summary>Makes calls of fallocate(2) wait for a listener's consent, with seccomp_unotify(2).</summary>
+/// <summary>Makes large calls of fallocate(2) wait for a listener's consent, with seccomp_unotify(2).</summary>
 internal static unsafe class AllocationCalls
 {
     private const int SetFilter = 1, NoSpace = 28;
@@ -23,11 +23,15 @@ internal static unsafe class AllocationCalls
     private const int AllowsSpeculation = 4, NewListener = 8, WaitsKillable = 32;
 
     private const uint ReceiveRequest = 0xC0502100, SendRequest = 0xC0182101, GoesOn = 1;
-    private const ushort Load = 0x20, IfEqual = 0x15, IfAnyBit = 0x45, Return = 0x06;
-    private const uint NumberAt = 0, ArchitectureAt = 4, ModeAt = 24, Notify = 0x7FC00000, Allow = 0x7FFF0000;
+    private const ushort Load = 0x20, IfEqual = 0x15, IfGreater = 0x25, IfAnyBit = 0x45, Return = 0x06;
+    private const uint NumberAt = 0, ArchitectureAt = 4, ModeAt = 24, LengthAt = 40, LengthsTopAt = 44;
+    private const uint Notify = 0x7FC00000, Allow = 0x7FFF0000;
 
     /// <summary>These modes punch a hole, remove a range or insert a hole.</summary>
     private const uint ModesWithoutBlocks = 0x02 | 0x08 | 0x20;
+
+    /// <summary>Databases grow their files in such steps. These pass unasked, so that no signal or lost listener fails them.</summary>
+    private const uint MaxUnaskedBytes = 1 << 20;
 
     /// <summary>
     /// Returns the listener for this thread and all that it starts from now on, or -1. Their calls fail with ENOSYS once it is closed.
@@ -55,15 +59,19 @@ internal static unsafe class AllocationCalls
 
     private static int Listen(uint architecture, uint fallocate, int seccomp)
     {
-        const int count = 8;
+        const int count = 12;
         var steps = stackalloc Instruction[count]
         {
             new(Load, 0, 0, ArchitectureAt),
-            new(IfEqual, 0, 5, architecture),
+            new(IfEqual, 0, 9, architecture),
             new(Load, 0, 0, NumberAt),
-            new(IfEqual, 0, 3, fallocate),
+            new(IfEqual, 0, 7, fallocate),
             new(Load, 0, 0, ModeAt),
-            new(IfAnyBit, 1, 0, ModesWithoutBlocks),
+            new(IfAnyBit, 5, 0, ModesWithoutBlocks),
+            new(Load, 0, 0, LengthsTopAt),
+            new(IfEqual, 0, 2, 0),
+            new(Load, 0, 0, LengthAt),
+            new(IfGreater, 0, 1, MaxUnaskedBytes),
             new(Return, 0, 0, Notify),
             new(Return, 0, 0, Allow),
         };

@@ -6,9 +6,12 @@ namespace MesosOrleans.FileTrees;
 /// </summary>
 internal sealed class AllocationPace
 {
-    private const ulong MaxSpareBytes = 1 << 30, SpareParts = 40;
+    private const ulong MaxSpareBytes = 1 << 30, SpareParts = 40, TightParts = 5;
 
-    /// <summary>After a call, the team waits for the part of this time that the call has taken of the free room.</summary>
+    /// <summary>The kernel is faster, so the next call is judged by the room that this one has left.</summary>
+    private const double BytesPerSecond = 20e9;
+
+    /// <summary>On a tight disk, the team waits for the part of this time that its call has taken of the free room.</summary>
     private static readonly TimeSpan ForAllRoom = TimeSpan.FromSeconds(4);
 
     private TimeSpan _next;
@@ -34,8 +37,9 @@ internal sealed class AllocationPace
         var spare = Math.Min(Math.Min(MaxSpareBytes, total / SpareParts), free / 2);
         if (bytes > free - spare) return false;
 
-        var part = (double)bytes / Math.Max(1, free);
-        _next = now + WaitAt(now) + (ForAllRoom * part);
+        var isTight = free - bytes < total / TightParts;
+        var cost = isTight ? ForAllRoom * bytes / Math.Max(1, free) : TimeSpan.FromSeconds(bytes / BytesPerSecond);
+        _next = now + WaitAt(now) + cost;
         return true;
     }
 }

@@ -84,6 +84,22 @@ public sealed class TeamSpawnerTests : IDisposable
         Assert.Equal(20 << 10, new FileInfo($"{_sandbox.File(place)}/3").Length);
     }
 
+    [Fact]
+    public async Task A_database_still_grows_its_files_after_its_spawner_was_killed()
+    {
+        using var gate = new Gate(_sandbox.File("gate"));
+        using var task = Launch(Route("shop", "database"), $"{gate.Wait}; fallocate -l 1M {_sandbox.File("table")}");
+        await task.Started;
+        var spawner = SpawnerOf(task);
+        Assert.Equal(0, LauncherSandbox.Signal(spawner, Native.SigKill));
+        await LauncherSandbox.Gone(spawner);
+
+        gate.Open();
+
+        Assert.Equal(0, (await task.Exited).ExitCode);
+        Assert.Equal(1 << 20, new FileInfo(_sandbox.File("table")).Length);
+    }
+
     private static int SpawnerOf(LaunchedTask task) => ProcessStatStore.Read(task.LauncherPid)!.Parent;
 
     /// <summary>Each has a client of its own, as a new agent would.</summary>

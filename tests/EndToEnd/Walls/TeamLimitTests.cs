@@ -245,12 +245,12 @@ public sealed class TeamLimitTests
         var tasks = await Mesos.Tasks("steady", "ada");
 
         // ext4 would keep the blocks of the call that fails.
-        const string Asks = "fallocate -l 1M /dev/shm/memory; fallocate -l 8M /tmp/small; fallocate -l 2G /tmp/all; "
+        const string Asks = "fallocate -l 2M /dev/shm/memory; fallocate -l 8M /tmp/small; fallocate -l 2G /tmp/all; "
             + "du -m /dev/shm/memory /tmp/small /tmp/all | cut -f1 | xargs; rm /tmp/small";
         foreach (var (name, fields) in new[] { ("asks", ""), ("asks-in-image", InImage) })
         {
             await Mesos.Run("job run -", "bob", $"{{id: {name}, cpus: 0.1, mem: 64, {On(Host)}, {fields} cmd: '{Asks}'}}");
-            Assert.Equal("1 8 0", await Mesos.Run($"logs {name}", "bob"));
+            Assert.Equal("2 8 0", await Mesos.Run($"logs {name}", "bob"));
             Assert.Contains("No space left", await Mesos.Run($"logs {name} --stderr", "bob"), StringComparison.Ordinal);
         }
 

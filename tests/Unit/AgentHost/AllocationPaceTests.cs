@@ -31,6 +31,14 @@ public sealed class AllocationPaceTests
     public void A_call_must_leave_room_for_the_others(ulong megabytes, ulong free, bool isAllowed) =>
         Assert.Equal(isAllowed, _pace.TryTake(megabytes * Megabyte, free * Megabyte, Disk, TimeSpan.Zero));
 
+    [Theory, InlineData(90_000, 0.1), InlineData(20_000, 0.4)]
+    public void The_next_call_waits_longer_on_a_tight_disk(ulong free, double seconds)
+    {
+        _pace.TryTake(2000 * Megabyte, free * Megabyte, Disk, TimeSpan.Zero);
+
+        Assert.Equal(seconds, _pace.WaitAt(TimeSpan.Zero).TotalSeconds, tolerance: 0.01);
+    }
+
     [Fact]
     public void A_refused_call_delays_nothing()
     {
