@@ -10,9 +10,10 @@ public sealed class ShopTests
 {
     public static string FileName => $"{Repository.Root}/examples/shop/shop.yaml";
 
-    /// <summary>The shop for standard input, which has no files beside it.</summary>
-    public static string Shop =>
-        File.ReadAllText(FileName).Replace("source: ./", $"source: {Repository.Root}/examples/shop/", StringComparison.Ordinal);
+    /// <summary>The shop for standard input, which has no files beside it. Its nightly report is not due while the tests run.</summary>
+    public static string Shop { get; } = File.ReadAllText(FileName)
+        .Replace("source: ./", $"source: {Repository.Root}/examples/shop/", StringComparison.Ordinal)
+        .Replace("cron: 30 2 ", $"cron: 30 {DateTime.UtcNow.AddHours(12).Hour} ", StringComparison.Ordinal);
 
     [Fact]
     public async Task The_shop_answers_every_request_through_updates_a_drain_crashes_and_a_restore()

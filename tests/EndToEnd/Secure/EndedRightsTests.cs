@@ -16,10 +16,10 @@ public sealed class EndedRightsTests : IAsyncDisposable
         var silo = await _mesos.Start("silo --work_dir=silo");
         await _mesos.Run("login", "leaver", await _mesos.Run("user add leaver --kind=operator"));
         await _mesos.Run("service run --no-wait -", "leaver", "{id: left, cmd: sleep 600}");
-        await _mesos.Run("job run -", "leaver", "{id: nightly, cmd: date, cron: '0 3 * * *'}");
+        await _mesos.Run("job run -", "leaver", "{id: nightly, cmd: date, cron: '0 3 29 2 *'}");
         await _mesos.Run("login", "mover", await _mesos.Run("user add mover --kind=member --roles=shop,lab --unix_users=nobody"));
-        await _mesos.Run("job run -", "mover", "{id: of-shop, role: shop, cmd: date, cron: '0 3 * * *'}");
-        await _mesos.Run("job run -", "mover", "{id: of-lab, role: lab, cmd: date, cron: '0 3 * * *'}");
+        await _mesos.Run("job run -", "mover", "{id: of-shop, role: shop, cmd: date, cron: '0 3 29 2 *'}");
+        await _mesos.Run("job run -", "mover", "{id: of-lab, role: lab, cmd: date, cron: '0 3 29 2 *'}");
         await _mesos.Run("quota set shop --limit=cpus:77");
         await _mesos.Run("privilege allow revoked --privileges=device");
         await _mesos.Run("privilege allow kept --privileges=device");
