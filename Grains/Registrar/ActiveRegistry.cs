@@ -39,6 +39,13 @@ internal sealed class ActiveRegistry(RegistrarLogStore store, Action deactivate,
         return true;
     }
 
+    /// <summary>A round of waking may outlast its activation. Its calls then fail, which is no failure of the log.</summary>
+    public Task Close()
+    {
+        _hasGivenUp = true;
+        return store.DisposeAsync().AsTask();
+    }
+
     private async Task<T> Guard<T>(Func<Task<T>> call)
     {
         try

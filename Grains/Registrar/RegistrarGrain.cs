@@ -72,7 +72,7 @@ internal sealed class RegistrarGrain(
         _schedule.Stop();
         registrarInstruments.Hide(Measure);
         // With the write, which could else come after the next activation has read the list.
-        await Task.WhenAll(_store.DisposeAsync().AsTask(), _frameworks.PendingWrite);
+        await Task.WhenAll(_registry.Close(), _frameworks.PendingWrite);
     }
 
     public void Dispose() => Index.Dispose();

@@ -1,6 +1,7 @@
 using MesosOrleans.Log;
 using MesosOrleans.Registrar;
 using MesosOrleans.Tests.Unit.Log;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 using static MesosOrleans.Tests.Unit.Registrar.Slaves;
@@ -19,6 +20,18 @@ public sealed class RegistrarLogStoreTests
     {
         await using var registrar = Registrar();
         await Assert.ThrowsAsync<InvalidOperationException>(() => registrar.Apply([Admit(1, 1)], default));
+    }
+
+    [Fact]
+    public async Task A_call_that_comes_after_the_registrars_end_is_no_failure_of_the_log()
+    {
+        var hasGivenUp = false;
+        var registry = new ActiveRegistry(await Recovered(), () => hasGivenUp = true, NullLogger.Instance);
+
+        await registry.Close();
+
+        await Assert.ThrowsAsync<InvalidOperationException>(registry.Read);
+        Assert.False(hasGivenUp);
     }
 
     [Fact]
