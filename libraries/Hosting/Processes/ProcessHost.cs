@@ -21,6 +21,29 @@ public static class ProcessHost
             return;
         }
 
-        await host.WaitForShutdownAsync();
+        var stopping = Task.Delay(Timeout.Infinite, lifetime.ApplicationStopping);
+        await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        await Stop(host);
     }
+
+    /// <summary>The host rethrows what has ended a background service. That is a crash only if it has caused the stop.</summary>
+    private static async Task Stop(IHost host)
+    {
+        var services = host.Services.GetServices<IHostedService>().OfType<BackgroundService>().ToList();
+        var isOrdered = FailuresOf(services) is [];
+        try
+        {
+            await host.StopAsync();
+        }
+        catch (Exception e) when (isOrdered && PartsOf(e).All(FailuresOf(services).Contains))
+        {
+            // The stop has cut a service's call short, and the host has logged that.
+        }
+    }
+
+    private static List<Exception> FailuresOf(List<BackgroundService> services) =>
+        [.. services.Select(service => service.ExecuteTask?.Exception).OfType<Exception>().SelectMany(PartsOf)];
+
+    private static IEnumerable<Exception> PartsOf(Exception failure) =>
+        failure is AggregateException several ? several.Flatten().InnerExceptions : [failure];
 }

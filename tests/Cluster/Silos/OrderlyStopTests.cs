@@ -15,7 +15,7 @@ public sealed class OrderlyStopTests(OwnedCluster cluster) : IClassFixture<Owned
 
         cluster.Silo.Signal("TERM");
 
-        Assert.Equal(0, await cluster.Silo.Exit());
+        Assert.True(await cluster.Silo.Exit() == 0, cluster.Silo.Errors);
         Assert.DoesNotMatch(@"(?m)^E\d{4} .*", cluster.Silo.Errors);
     }
 }
